@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Pod } from '../generated/types.js';
 import { validateFailurePolicy } from '../kinds/batch/job-policies.js';
 import { containerAmounts } from './pod-amounts.js';
-import { preparePodStatus } from './pod-strategy.js';
+import { preparePodStatus } from './status-fields.js';
 import { validateEnvFileVolumes } from './validate-env.js';
 import { validateResources } from './validate-resources.js';
 

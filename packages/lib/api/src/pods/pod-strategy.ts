@@ -1,10 +1,9 @@
-import type { Pod, PodCondition, PodSpec, ResourceRequirements } from '../generated/types.js';
+import type { Pod, PodSpec, PodStatus, ResourceRequirements } from '../generated/types.js';
 import type { Draft } from '../objects.js';
 import { parseQuantity } from '../values/quantity.js';
 import { dropDisabledFields, hasDisabledFields } from './drop-disabled.js';
 import { mergeLabelKeys } from './merge-label-keys.js';
 import { adoptAppArmorAnnotations } from './profile-annotations.js';
-import { statusLists } from './visit-containers.js';
 
 /**
  * Returns the pod's QoS class. Guaranteed: every container has equal CPU and memory requests and
@@ -33,60 +32,26 @@ function isPositive(amount: string | undefined): boolean {
   return amount !== undefined && parseQuantity(amount).nano > 0n;
 }
 
+/** The status of a new pod, which the server sets whatever the client sent. */
+function initialStatus({ metadata, spec = {} }: Draft<Pod>): Draft<PodStatus> {
+  const status: Draft<PodStatus> = { phase: 'Pending', qosClass: qosClassOf(spec) };
+  if ((spec.schedulingGates ?? []).length === 0) return status;
+
+  const since = metadata?.creationTimestamp === undefined ? {} : { lastTransitionTime: metadata.creationTimestamp };
+  const why = { reason: 'SchedulingGated', message: 'Scheduling is blocked due to non-empty scheduling gates' };
+  return { ...status, conditions: [{ type: 'PodScheduled', status: 'False', ...since, ...why }] };
+}
+
 export function preparePodForCreate(pod: Draft<Pod>): void {
   dropDisabledFields(pod.spec ?? {});
-  pod.status = { phase: 'Pending', qosClass: qosClassOf(pod.spec ?? {}) };
-  const createdAt = pod.metadata?.creationTimestamp;
-  if ((pod.spec?.schedulingGates ?? []).length > 0) {
-    pod.status.conditions = [
-      {
-        type: 'PodScheduled',
-        status: 'False',
-        ...(createdAt === undefined ? {} : { lastTransitionTime: createdAt }),
-        reason: 'SchedulingGated',
-        message: 'Scheduling is blocked due to non-empty scheduling gates',
-      },
-    ];
-  }
   mergeLabelKeys(pod);
   adoptAppArmorAnnotations(pod);
+  pod.status = initialStatus(pod);
 }
 
 /** Drops the fields of disabled feature gates, unless the stored pod already has such a field. */
 export function preparePodForUpdate({ spec = {} }: Draft<Pod>, old: Pod): void {
   if (!hasDisabledFields(old.spec)) dropDisabledFields(spec);
-}
-
-/**
- * Prepares a pod status update. An omitted qosClass or observedGeneration keeps its old value, and
- * the update cannot set deletionTimestamp. Drops the fields of disabled feature gates.
- */
-export function preparePodStatus({ metadata, status }: Draft<Pod>, old: Pod): void {
-  if (old.metadata.deletionTimestamp === undefined) delete metadata?.deletionTimestamp;
-  if (status === undefined) return;
-  if (old.status?.qosClass !== undefined) status.qosClass ||= old.status.qosClass;
-  if (old.status?.observedGeneration !== undefined) status.observedGeneration ||= old.status.observedGeneration;
-  keepObservedGenerations(status.conditions ?? [], old.status?.conditions ?? []);
-  if (old.status?.nodeAllocatableResourceClaimStatuses === undefined) delete status.nodeAllocatableResourceClaimStatuses;
-  for (const name of statusLists) {
-    for (const container of status[name] ?? []) {
-      for (const mount of container.volumeMounts ?? []) delete mount.volumeStatus;
-    }
-  }
-}
-
-/** Conditions that share a type are paired in order. */
-function keepObservedGenerations(conditions: readonly Draft<PodCondition>[], old: readonly PodCondition[]): void {
-  const stacks = new Map<string | undefined, PodCondition[]>();
-  for (const condition of [...old].reverse()) {
-    const stack = stacks.get(condition.type) ?? [];
-    stack.push(condition);
-    stacks.set(condition.type, stack);
-  }
-  for (const condition of conditions) {
-    const before = stacks.get(condition.type)?.pop();
-    if (before?.observedGeneration !== undefined) condition.observedGeneration ||= before.observedGeneration;
-  }
 }
 
 /**

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { longRun, requires } from '@flotilla/testing';
 import { fieldErrorsMax } from '../errors/field-error.js';
 import { StatusError } from '../errors/status-error.js';
-import { firstCommonIndex } from '../kinds/batch/job-indexes.js';
+import { IndexSet } from '../kinds/batch/job-indexes.js';
 import { validateLimitRange } from '../kinds/core/limit-range-validation.js';
 import { validateService } from '../kinds/core/service-validation.js';
 import { kinds } from '../kinds/kinds.js';
@@ -110,7 +110,10 @@ const large: readonly (readonly [string, () => unknown])[] = [
   ],
   [
     'the overlap check of two long Job index lists',
-    () => firstCommonIndex(many(60_000, (i) => 4 * i).join(), many(60_000, (i) => 4 * i + 2).join(), 1_000_000),
+    () =>
+      new IndexSet(many(60_000, (i) => 4 * i).join(), 1_000_000).lowestSharedWith(
+        new IndexSet(many(60_000, (i) => 4 * i + 2).join(), 1_000_000),
+      ),
   ],
   [
     'a strategic patch with many $retainKeys',

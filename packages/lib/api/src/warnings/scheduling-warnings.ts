@@ -1,75 +1,46 @@
-import type { NodeSelectorTerm, PodAffinity, PodSpec } from '../generated/types.js';
+import type { Affinity, NodeSelectorTerm, PodAffinity, PodAffinityTerm, PodSpec } from '../generated/types.js';
 import type { Draft } from '../objects.js';
+import { eachEntry, entryKey } from '../validation/collection-rules.js';
 import { labelValueProblems } from '../validation/names.js';
+import { each, fields, optional, type Rule, when } from '../validation/rules.js';
 import { warnOfLabel } from './deprecated-labels.js';
+import { warn, warningsFrom } from './warning-rules.js';
 
-const needed = 'requiredDuringSchedulingIgnoredDuringExecution';
-const preferredField = 'preferredDuringSchedulingIgnoredDuringExecution';
+const labelInPath: Rule<string> = warningsFrom((key, path) => warnOfLabel(key, (note) => `${path}: ${note}`));
+const labelKey: Rule<string> = warningsFrom((key, path) => warnOfLabel(key, (note) => `${path}: ${key} is ${note}`));
+const labelValue: Rule<string> = warningsFrom((value, path) =>
+  labelValueProblems(value).map((problem) => `${path}: ${value} is invalid, ${problem}`),
+);
 
-/**
- * Warns of deprecated node labels and invalid label values in a pod's scheduling constraints.
- * @param at the path of the spec
- */
-export function warnOfNodes(spec: Draft<PodSpec>, at: string): string[] {
-  const { nodeAffinity } = spec.affinity ?? {};
-  const field = `${at}.affinity.nodeAffinity`;
-  return [
-    ...Object.keys(spec.nodeSelector ?? {}).flatMap((label) =>
-      warnOfLabel(label, (message) => `${at}.nodeSelector[${label}]: ${message}`),
-    ),
-    ...(nodeAffinity?.[needed]?.nodeSelectorTerms ?? []).flatMap((term, index) =>
-      warnOfTerm(term, `${field}.${needed}.nodeSelectorTerms[${index}]`, 'checked'),
-    ),
-    ...(nodeAffinity?.[preferredField] ?? []).flatMap(({ preference = {} }, index) =>
-      warnOfTerm(preference, `${field}.${preferredField}[${index}].preference`, 'unchecked'),
-    ),
-    ...(spec.topologySpreadConstraints ?? []).flatMap(({ topologyKey = '', labelSelector }, index) => {
-      const here = `${at}.topologySpreadConstraints[${index}]`;
-      return [
-        ...warnOfLabel(topologyKey, (message) => `${here}.topologyKey: ${topologyKey} is ${message}`),
-        ...warnOfSelector(labelSelector, here),
-      ];
+const findsPods: Rule<Pick<Draft<PodAffinityTerm>, 'labelSelector'>> = when(
+  ({ labelSelector }) => labelSelector === undefined,
+  fields({ labelSelector: warn('a null labelSelector results in matching no pod') }),
+);
+
+export const requiredNodeTerm: Rule<Draft<NodeSelectorTerm>> = fields({ matchExpressions: each(fields({ key: labelKey })) });
+
+/** Validation rejects an invalid label value only in a required term. */
+const preferredNodeTerm: Rule<Draft<NodeSelectorTerm>> = fields({
+  matchExpressions: each(fields({ key: labelKey, values: each(labelValue) })),
+});
+
+/** Where a pod names the labels of nodes. */
+export const nodeConstraints: Rule<Draft<PodSpec>> = fields({
+  nodeSelector: eachEntry(entryKey(labelInPath)),
+  affinity: optional(
+    fields({
+      nodeAffinity: fields({
+        requiredDuringSchedulingIgnoredDuringExecution: fields({ nodeSelectorTerms: each(requiredNodeTerm) }),
+        preferredDuringSchedulingIgnoredDuringExecution: each(fields({ preference: preferredNodeTerm })),
+      }),
     }),
-  ];
-}
+  ),
+  topologySpreadConstraints: each(fields({ topologyKey: labelKey }), findsPods),
+});
 
-/**
- * Warns of deprecated label keys in a node selector term.
- * @param values `unchecked` also warns of invalid label values, which validation allows in preferred terms
- */
-export function warnOfTerm(
-  { matchExpressions = [] }: Draft<NodeSelectorTerm>,
-  at: string,
-  values: 'checked' | 'unchecked',
-): string[] {
-  return matchExpressions.flatMap((expression, index) => {
-    const { key = '' } = expression;
-    const here = `${at}.matchExpressions[${index}]`;
-    const problems = (expression.values ?? []).flatMap((value, place) =>
-      labelValueProblems(value).map((problem) => `${here}.values[${place}]: ${value} is invalid, ${problem}`),
-    );
-    return [...warnOfLabel(key, (message) => `${here}.key: ${key} is ${message}`), ...(values === 'unchecked' ? problems : [])];
-  });
-}
+const towardPods: Rule<Draft<PodAffinity>> = fields({
+  requiredDuringSchedulingIgnoredDuringExecution: each(findsPods),
+  preferredDuringSchedulingIgnoredDuringExecution: each(fields({ podAffinityTerm: findsPods })),
+});
 
-export function warnOfPodAffinity({ affinity }: Draft<PodSpec>, at: string): string[] {
-  return [
-    ...warnOfTerms(affinity?.podAffinity, `${at}.affinity.podAffinity`),
-    ...warnOfTerms(affinity?.podAntiAffinity, `${at}.affinity.podAntiAffinity`),
-  ];
-}
-
-function warnOfTerms(affinity: Draft<PodAffinity> | undefined, at: string): string[] {
-  return [
-    ...(affinity?.[needed] ?? []).flatMap(({ labelSelector }, index) =>
-      warnOfSelector(labelSelector, `${at}.${needed}[${index}]`),
-    ),
-    ...(affinity?.[preferredField] ?? []).flatMap(({ podAffinityTerm }, index) =>
-      warnOfSelector(podAffinityTerm?.labelSelector, `${at}.${preferredField}[${index}].podAffinityTerm`),
-    ),
-  ];
-}
-
-function warnOfSelector(selector: object | undefined, at: string): string[] {
-  return selector === undefined ? [`${at}.labelSelector: a null labelSelector results in matching no pod`] : [];
-}
+export const podAffinities: Rule<Draft<Affinity>> = optional(fields({ podAffinity: towardPods, podAntiAffinity: towardPods }));

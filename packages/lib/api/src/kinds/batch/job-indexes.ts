@@ -6,56 +6,61 @@ interface Span {
   readonly end: number;
 }
 
-/** Returns how many indexes the text lists, or the message for its first faulty fragment. */
-export function countIndexes(text: string, completions: number): number | string {
-  if (text === '') return 0;
-  let count = 0;
-  let highest = -1;
-  for (const fragment of text.split(',')) {
-    const span = readFragment(fragment, completions);
-    if (typeof span === 'string') return span;
-    if (span.start <= highest) return outOfOrder(highest, span.start);
-    count += span.end - span.start + 1;
-    highest = span.end;
-  }
-  return count;
+/** `N` or `N-M`. Its span means something only if it has no flaw. */
+interface Fragment extends Span {
+  readonly text: string;
+  readonly bounds: readonly string[];
 }
 
-/** Returns the lowest index that two ascending texts share, in linear time. Malformed fragments are ignored. */
-export function firstCommonIndex(a: string, b: string, completions: number): number | undefined {
-  const candidates = spansOf(b, completions);
-  let partner = candidates.next().value;
-  for (const { start, end } of spansOf(a, completions)) {
-    while (partner !== undefined && partner.end < start) partner = candidates.next().value;
-    if (partner === undefined) break;
-    if (partner.start <= end) return Math.max(start, partner.start);
-  }
-  return undefined;
+/** What can be wrong with a fragment by itself, in the order in which it is reported. */
+const flaws: readonly ((fragment: Fragment, completions: number) => string | undefined)[] = [
+  ({ text, bounds }) => (bounds.length > 2 ? tooManyParts(text) : undefined),
+  ({ bounds }, completions) => bounds.map((bound) => indexProblem(bound, completions)).find((problem) => problem !== undefined),
+  ({ bounds, start, end }) => (bounds.length === 2 ? orderProblem(start, end) : undefined),
+];
+
+function tooManyParts(text: string): string {
+  return `the fragment ${JSON.stringify(text)} violates the requirement that an index interval can have at most two parts separated by '-'`;
 }
 
-function* spansOf(text: string, completions: number): Generator<Span, undefined> {
-  for (const fragment of text.split(',')) {
-    const span = readFragment(fragment, completions);
-    if (typeof span !== 'string') yield span;
-  }
+/** Kubernetes also accepts a `+` sign, which no controller writes. */
+function indexProblem(index: string, completions: number): string | undefined {
+  if (!/^\d+$/.test(index)) return `cannot convert string to integer for index: ${JSON.stringify(index)}`;
+  return Number(index) < completions ? undefined : `too large index: ${JSON.stringify(index)}`;
 }
 
-/** Returns the span of `N` or `N-M`, or a message if the fragment is malformed. */
-function readFragment(fragment: string, completions: number): Span | string {
-  const bounds = fragment.split('-');
-  if (bounds.length > 2) {
-    return `the fragment ${JSON.stringify(fragment)} violates the requirement that an index interval can have at most two parts separated by '-'`;
-  }
-  // Kubernetes also accepts a `+` sign, which no controller writes.
-  for (const bound of bounds) {
-    if (!/^\d+$/.test(bound)) return `cannot convert string to integer for index: ${JSON.stringify(bound)}`;
-    if (Number(bound) >= completions) return `too large index: ${JSON.stringify(bound)}`;
-  }
-  const start = Number(bounds[0]);
-  const end = Number(bounds.at(-1));
-  return bounds.length === 2 && start >= end ? outOfOrder(start, end) : { start, end };
+function orderProblem(earlier: number, later: number): string | undefined {
+  return earlier < later ? undefined : `non-increasing order, previous: ${earlier}, current: ${later}`;
 }
 
-function outOfOrder(earlier: number, later: number): string {
-  return `non-increasing order, previous: ${earlier}, current: ${later}`;
+/** The indexes that a text lists. It leaves out malformed fragments, and remembers the first problem. */
+export class IndexSet {
+  readonly problem: string | undefined;
+  readonly #spans: Span[] = [];
+
+  constructor(list: string, completions: number) {
+    for (const text of list === '' ? [] : list.split(',')) {
+      const bounds = text.split('-');
+      const fragment = { text, bounds, start: Number(bounds[0]), end: Number(bounds.at(-1)) };
+      const flaw = flaws.reduce<string | undefined>((found, check) => found ?? check(fragment, completions), undefined);
+
+      this.problem ??= flaw ?? orderProblem(this.#spans.at(-1)?.end ?? -1, fragment.start);
+      if (flaw === undefined) this.#spans.push({ start: fragment.start, end: fragment.end });
+    }
+  }
+
+  get size(): number {
+    return this.#spans.reduce((sum, { start, end }) => sum + end - start + 1, 0);
+  }
+
+  /** Returns the lowest index that both sets have. It takes linear time, because their spans ascend. */
+  lowestSharedWith(other: IndexSet): number | undefined {
+    let passed = 0;
+    for (const { start, end } of this.#spans) {
+      while ((other.#spans[passed]?.end ?? start) < start) passed++;
+      const next = other.#spans[passed];
+      if (next !== undefined && next.start <= end) return Math.max(start, next.start);
+    }
+    return undefined;
+  }
 }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { validationMessage } from '../../testing/refusal.js';
 import { kinds } from '../kinds.js';
 import { parseCronSchedule, scheduleProblem } from './cron-schedule.js';
-import { countIndexes } from './job-indexes.js';
+import { IndexSet } from './job-indexes.js';
 
 const template = { spec: { restartPolicy: 'Never', containers: [{ name: 'c', image: 'i' }] } };
 const job = (members: object) => ({ metadata: { uid: 'u' }, spec: { template, ...members } });
@@ -101,8 +101,8 @@ const indexes: readonly [string, number | string][] = [
   ['1-2-3', 'the fragment "1-2-3" violates the requirement that an index interval can have at most two parts separated by \'-\''],
 ];
 for (const [text, wanted] of indexes)
-  test(`countIndexes ${typeof wanted === 'number' ? 'counts' : 'rejects'} the indexes "${text}" of a Job with 5 completions`, () =>
-    assert.equal(countIndexes(text, 5), wanted));
+  test(`IndexSet ${typeof wanted === 'number' ? 'counts' : 'rejects'} the indexes "${text}" of a Job with 5 completions`, () =>
+    assert.equal(new IndexSet(text, 5).problem ?? new IndexSet(text, 5).size, wanted));
 
 const schedules: readonly [string, string | undefined][] = [
   ['*/5 0-23/2 1,15 jan-DEC mon-5', undefined],

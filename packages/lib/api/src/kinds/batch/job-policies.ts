@@ -15,7 +15,7 @@ import {
   nonEmpty,
   textThat,
 } from '../../validation/value-rules.js';
-import { countIndexes } from './job-indexes.js';
+import { IndexSet } from './job-indexes.js';
 
 type Spec = Draft<JobSpec>;
 
@@ -90,11 +90,11 @@ export function validateSuccessPolicy({ successPolicy, completions = 0 }: Spec, 
         ? demand('at least one of succeededCount or succeededIndexes must be specified')
         : fields({ succeededCount: count });
     }
-    const counted = countIndexes(succeededIndexes, completions);
-    const isParsed = typeof counted === 'number';
+    const { problem, size } = new IndexSet(succeededIndexes, completions);
+    const isParsed = problem === undefined;
     return fields({
-      succeededIndexes: [maxLength(indexesTextMax), textThat(() => isParsed, `error parsing succeededIndexes: ${counted}`)],
-      succeededCount: optional(count, upTo(isParsed ? counted : 0, 'indexes in the specified succeededIndexes field')),
+      succeededIndexes: [maxLength(indexesTextMax), textThat(() => isParsed, `error parsing succeededIndexes: ${problem}`)],
+      succeededCount: optional(count, upTo(isParsed ? size : 0, 'indexes in the specified succeededIndexes field')),
     });
   });
   const policy: Rule<Draft<SuccessPolicy>> = fields({

@@ -3,7 +3,7 @@ import type { Job, JobStatus } from '../../generated/types.js';
 import { equalJson } from '../../json.js';
 import type { Draft } from '../../objects.js';
 import { nonNegative } from '../../validation/check.js';
-import { countIndexes, firstCommonIndex } from './job-indexes.js';
+import { IndexSet } from './job-indexes.js';
 
 const at = (member: keyof JobStatus) => `status.${member}`;
 const inConditions = (detail: string) => invalidWithoutValue(at('conditions'), detail);
@@ -176,8 +176,8 @@ function validateIndexes({ job, status, changed }: Change): FieldError[] {
   const { completedIndexes = '', failedIndexes } = status;
   const errors: FieldError[] = [];
   const parse = (member: 'completedIndexes' | 'failedIndexes', text: string) => {
-    const counted = completions === undefined ? 0 : countIndexes(text, completions);
-    if (typeof counted === 'string') errors.push(invalid(at(member), text, `error parsing ${member}: ${counted}`));
+    const problem = completions === undefined ? undefined : new IndexSet(text, completions).problem;
+    if (problem !== undefined) errors.push(invalid(at(member), text, `error parsing ${member}: ${problem}`));
   };
   if (changed('completedIndexes')) parse('completedIndexes', completedIndexes);
   if (changed('failedIndexes') && backoffLimitPerIndex !== undefined && failedIndexes !== undefined) {
@@ -192,7 +192,7 @@ function validateIndexes({ job, status, changed }: Change): FieldError[] {
     errors.push(invalid(at('failedIndexes'), failedIndexes, why));
   }
   if (changed('failedIndexes', 'completedIndexes') && completions !== undefined && failedIndexes !== undefined) {
-    const common = firstCommonIndex(completedIndexes, failedIndexes, completions);
+    const common = new IndexSet(completedIndexes, completions).lowestSharedWith(new IndexSet(failedIndexes, completions));
     if (common !== undefined) {
       errors.push(invalid(at('failedIndexes'), failedIndexes, `failedIndexes and completedIndexes overlap at index: ${common}`));
     }

@@ -2,7 +2,8 @@ import type { PersistentVolume, PersistentVolumeClaim } from '../../generated/ty
 import type { Draft } from '../../objects.js';
 import { warnOfFractions } from '../../warnings/container-warnings.js';
 import { warnOfVolumeTypes } from '../../warnings/deprecated-volumes.js';
-import { warnOfTerm } from '../../warnings/scheduling-warnings.js';
+import { requiredNodeTerm } from '../../warnings/scheduling-warnings.js';
+import { warningsOf } from '../../warnings/warning-rules.js';
 import { classAnnotation } from '../storage/class-name.js';
 
 export const optionsAnnotation = 'volume.beta.kubernetes.io/mount-options';
@@ -20,7 +21,7 @@ export function warningsOfVolume({ metadata, spec = {} }: Draft<PersistentVolume
     ...warnOfAnnotation(annotations, optionsAnnotation, useOptions),
     ...(spec.persistentVolumeReclaimPolicy === 'Recycle' ? [`spec.persistentVolumeReclaimPolicy: ${policy}`] : []),
     ...(spec.nodeAffinity?.required?.nodeSelectorTerms ?? []).flatMap((term, index) =>
-      warnOfTerm(term, `spec.nodeAffinity.required.nodeSelectorTerms[${index}]`, 'checked'),
+      warningsOf(requiredNodeTerm, term, `spec.nodeAffinity.required.nodeSelectorTerms[${index}]`),
     ),
     ...warnOfVolumeTypes(spec, 'spec', deprecatedPvTypes),
   ];
