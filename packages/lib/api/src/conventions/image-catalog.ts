@@ -66,8 +66,17 @@ export function imageCatalogData({ images, unused, peers }: ImageCatalog): Recor
   return { images: images.map((image) => JSON.stringify(image)).join('\n'), unused: unused.join('\n'), peers: peers.join('\n') };
 }
 
+/** Splits `REPOSITORY[:TAG][@DIGEST]`. The tag and the digest keep their separators, and are empty if absent. */
+function partsOf(reference: string): { readonly repository: string; readonly tag: string; readonly digest: string } {
+  const [tagged = ''] = reference.split('@', 1);
+  // A colon before the last slash belongs to a registry's port.
+  const colon = tagged.indexOf(':', tagged.lastIndexOf('/') + 1);
+  const repository = colon === -1 ? tagged : tagged.slice(0, colon);
+  return { repository, tag: tagged.slice(repository.length), digest: reference.slice(tagged.length) };
+}
+
 export function imageRepository(name: string): string {
-  return name.replace(/@.*$/, '').replace(/:[^/]*$/, '');
+  return partsOf(name).repository;
 }
 
 /** The reference that names an image by its digest. */
@@ -78,7 +87,8 @@ export function digestNameOf({ name, digest }: LoadedImage): string {
 /** Completes a reference as a runtime does: `nginx` is `docker.io/library/nginx:latest`, and a digest overrides a tag. */
 export function qualifiedImageName(text: string): string {
   const repository = imageRepository(text).replace(/^(index\.)?docker\.io\//, '');
-  const version = /@.*$/.exec(text)?.[0] ?? /:[^/]*$/.exec(text)?.[0] ?? ':latest';
+  const { tag, digest } = partsOf(text);
+  const version = digest || tag || ':latest';
   if (!repository.includes('/')) return `docker.io/library/${repository}${version}`;
   return `${/^([^/]*[.:A-Z][^/]*|localhost)\//.test(repository) ? '' : 'docker.io/'}${repository}${version}`;
 }

@@ -4,6 +4,7 @@ export const storeLearnersAnnotation = 'flotilla.local/store-learners';
 export function storeLearnersOf(
   annotations: Readonly<Record<string, string>> = {},
 ): readonly { readonly name: string; readonly address: string }[] {
-  const entries = (annotations[storeLearnersAnnotation] ?? '').matchAll(/([^=,]*)=([^,]+)/g);
+  // The lookbehind allows a match only at the start of a name, which keeps the search linear.
+  const entries = (annotations[storeLearnersAnnotation] ?? '').matchAll(/(?<![^=,])([^=,]*)=([^,]+)/g);
   return [...entries].map(([, name = '', address = '']) => ({ name, address }));
 }

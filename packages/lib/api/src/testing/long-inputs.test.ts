@@ -9,6 +9,8 @@ import { type Manager, managerKey } from '../apply/managers.js';
 import { modelApplySchema } from '../apply/model-apply-schema.js';
 import { computeOwnershipChange } from '../apply/ownership.js';
 import { JsonPath } from '../columns/json-path.js';
+import { imageRepository } from '../conventions/image-catalog.js';
+import { storeLearnersAnnotation, storeLearnersOf } from '../conventions/store-learners.js';
 import { fieldErrorsMax, firstErrors } from '../errors/field-error.js';
 import { kinds } from '../kinds/kinds.js';
 import { jsonPatch } from '../patch/json-patch.js';
@@ -58,6 +60,12 @@ test('checks an iSCSI name that repeats its prefix a hundred thousand times', ()
   assert.match(messageOf(`${'iqn.2001-01.a:'.repeat(many / 10)} `), /must be valid format$/);
   assert.match(messageOf('iqn.2001-01.a'.repeat(many / 10)), /must be valid format$/);
   assert.equal(messageOf('iqn.2001-01.a:'.repeat(many / 10)), '');
+});
+
+test('reads image names and store learners that repeat a character a million times', () => {
+  assert.equal(imageRepository(`${':'.repeat(many)}/a:1`).length, many + 2);
+  assert.equal(imageRepository(`a${'@'.repeat(many)}\n`), 'a');
+  assert.deepEqual(storeLearnersOf({ [storeLearnersAnnotation]: `${'a'.repeat(many)},b=c` }), [{ name: 'b', address: 'c' }]);
 });
 
 test('checks volume file paths with a million slashes for overlaps', () => {
