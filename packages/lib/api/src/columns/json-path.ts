@@ -191,6 +191,25 @@ function operand(text: string): Operand {
   return { value: number };
 }
 
+/** Splits at commas outside quotes, and drops empty parts. A quote that is never closed is an ordinary character. */
 function splitOutsideQuotes(text: string): string[] {
-  return text.match(/(?:'(?:\\.|[^'\\])*'|"(?:\\.|[^"\\])*"|[^,])+/g) ?? [''];
+  const openQuote = /'(?:\\.|[^'\\])*|"(?:\\.|[^"\\])*/y;
+  // Where the search for each closing quote gave up. Searching again from before that would take quadratic time.
+  const gaveUpAt = new Map<string, number>();
+  const parts: string[] = [];
+  let start = 0;
+
+  for (let index = 0; index <= text.length; index++) {
+    const character = text[index] ?? ',';
+    if (character === ',') {
+      if (index > start) parts.push(text.slice(start, index));
+      start = index + 1;
+    } else if (index >= (gaveUpAt.get(character) ?? 0)) {
+      openQuote.lastIndex = index;
+      if (!openQuote.test(text)) continue;
+      if (text[openQuote.lastIndex] === character) index = openQuote.lastIndex;
+      else gaveUpAt.set(character, openQuote.lastIndex);
+    }
+  }
+  return parts.length === 0 ? [''] : parts;
 }

@@ -88,6 +88,10 @@ test('rejects a JSONPath with many unquoted backslashes without exponential back
   assert.throws(() => JsonPath.parse(`[\\'${'\\\\'.repeat(200)}]`), SyntaxError);
 });
 
+test('rejects a JSONPath with half a million escaped quotes', () => {
+  assert.throws(() => JsonPath.parse(`[${"\\'".repeat(many / 2)}]`), SyntaxError);
+});
+
 test('reports one error for a field manager name of a million unprintable characters', () => {
   assert.equal(validateFieldManager('\n'.repeat(many), 'at').length, 1);
   assert.equal(validateFieldManager('\n'.repeat(5), 'at').length, 5);
