@@ -21,13 +21,15 @@ const shapes: Readonly<Record<ScalarSchema['type'] | 'map' | 'list', Shape>> = {
   untyped: { fits: (value) => typeof value !== 'object', name: 'any scalar', show: goPointer },
 };
 
-interface Problem {
-  /** Relative to the value that was checked. Paths are built on the way up, so a valid configuration builds none. */
-  readonly path: string;
-  readonly text: string;
+/** A position in the configuration; undefined at its root. */
+interface Place {
+  readonly parent: Place | undefined;
+  readonly element: string;
+  /** Built for the first problem at or below this place, so a valid configuration builds no path. */
+  path?: string;
 }
 
-const noProblems: readonly Problem[] = [];
+type Report = (place: Place | undefined, text: string) => void;
 
 /**
  * Checks an applied configuration against the schema. Returns errors with their paths, such as
@@ -35,41 +37,44 @@ const noProblems: readonly Problem[] = [];
  * because users search for them.
  */
 export function configProblems(schema: ApplySchema, config: unknown): readonly string[] {
-  return problemsOf(schema, config).map(({ path, text }) => (path === '' ? text : `${path}: ${text}`));
+  const problems: string[] = [];
+  check(schema, config, undefined, (place, text) => problems.push(place === undefined ? text : `${pathOf(place)}: ${text}`));
+  return problems;
 }
 
-function problemsOf(schema: ApplySchema | undefined, value: unknown): readonly Problem[] {
-  if (schema === undefined) return [{ path: '', text: 'field not declared in schema' }];
-  if (value === null || value === undefined) return noProblems;
+function pathOf(place: Place | undefined): string {
+  if (place === undefined) return '';
+  place.path ??= pathOf(place.parent) + elementText(place.element);
+  return place.path;
+}
+
+function check(schema: ApplySchema, value: unknown, place: Place | undefined, report: Report): void {
+  if (value === null || value === undefined) return;
 
   const type = deduceSchema(schema, value);
   const { fits, name, show } = shapes[type.kind === 'scalar' ? type.type : type.kind];
-  if (!fits(value)) return [{ path: '', text: `expected ${name}, got ${show(value)}` }];
-  return type.kind === 'scalar' ? noProblems : problemsOfChildren(type, value);
+  if (!fits(value)) report(place, `expected ${name}, got ${show(value)}`);
+  else if (type.kind !== 'scalar') checkChildren(type, value, place, report);
 }
 
 /** A list is checked up to its first item without a valid key. */
-function problemsOfChildren(schema: ApplySchema, parent: unknown): readonly Problem[] {
-  const problems: Problem[] = [];
+function checkChildren(schema: ApplySchema, value: unknown, parent: Place | undefined, report: Report): void {
   const keys = schema.kind === 'list' ? new Set<string>() : undefined;
   let index = 0;
 
   try {
-    eachChild(schema, parent, (element, childSchema, child) => {
-      if (keys?.has(element)) problems.push({ path: '', text: `duplicate entries for key ${elementText(element)}` });
+    eachChild(schema, value, (element, childSchema, child) => {
+      if (keys?.has(element)) report(parent, `duplicate entries for key ${elementText(element)}`);
       keys?.add(element);
       index++;
 
-      const below = problemsOf(childSchema, child);
-      if (below.length === 0) return;
-      const step = elementText(element);
-      for (const { path, text } of below) problems.push({ path: step + path, text });
+      if (childSchema === undefined) report({ parent, element }, 'field not declared in schema');
+      else check(childSchema, child, { parent, element }, report);
     });
   } catch (error) {
     if (!(error instanceof ElementError)) throw error;
-    problems.push({ path: '', text: `element ${index}: ${error.message}` });
+    report(parent, `element ${index}: ${error.message}`);
   }
-  return problems;
 }
 
 function goPointer(value: unknown): string {
