@@ -16,19 +16,22 @@ export const poolName: Rule<string> = untilError(
 
 const identifier: Rule<string> = all(maxLength(identifierBytesMax), format(cIdentifierProblems));
 
-const domainAndIdentifier = segments(
-  untilError(textThat(isSet, 'the domain must not be empty'), validateDriverName),
-  untilError(textThat(isSet, 'the name must not be empty'), identifier),
-);
+/**
+ * The name of an attribute or capacity: `model` or `example.com/model`. Kubernetes accepts any name with more segments.
+ * @param withoutDomain the additional rules for the first form
+ */
+function propertyNames(...withoutDomain: readonly Rule<string>[]): Rule<string> {
+  const forms = {
+    1: all<string>(identifier, ...withoutDomain),
+    2: segments(
+      untilError(textThat(isSet, 'the domain must not be empty'), validateDriverName),
+      untilError(textThat(isSet, 'the name must not be empty'), identifier),
+    ),
+  };
+  return bySegmentCount(forms, () => noErrors);
+}
 
-/** Kubernetes accepts any property name with more than two segments. */
-const anyName: Rule<string> = () => noErrors;
-
-/** The name of an attribute or capacity: `model` or `example.com/model`. */
-export const propertyName = bySegmentCount({ 1: identifier, 2: domainAndIdentifier }, anyName);
-
-/** Like `propertyName`, but the domain is required. */
-export const qualifiedPropertyName: Rule<string> = all(
-  propertyName,
-  bySegmentCount({ 1: reject('a fully qualified name must be a domain and a name separated by a slash') }, anyName),
+export const propertyName: Rule<string> = propertyNames();
+export const qualifiedPropertyName: Rule<string> = propertyNames(
+  reject('a fully qualified name must be a domain and a name separated by a slash'),
 );
