@@ -33,20 +33,45 @@ function orderProblem(earlier: number, later: number): string | undefined {
   return earlier < later ? undefined : `non-increasing order, previous: ${earlier}, current: ${later}`;
 }
 
-/** The indexes that a text lists. It leaves out malformed fragments, and remembers the first problem. */
+function* fragmentsOf(list: string, completions: number): Generator<Span & { readonly flaw: string | undefined }> {
+  for (const text of list === '' ? [] : list.split(',')) {
+    const bounds = text.split('-');
+    const fragment = { text, bounds, start: Number(bounds[0]), end: Number(bounds.at(-1)) };
+    const flaw = flaws.reduce<string | undefined>((found, check) => found ?? check(fragment, completions), undefined);
+    yield { start: fragment.start, end: fragment.end, flaw };
+  }
+}
+
+/** The indexes that a text lists, without its malformed fragments. The text is read only as far as needed, because it may be huge. */
 export class IndexSet {
-  readonly problem: string | undefined;
-  readonly #spans: Span[] = [];
+  readonly #list: string;
+  readonly #completions: number;
+  #wellFormed: Span[] | undefined;
 
   constructor(list: string, completions: number) {
-    for (const text of list === '' ? [] : list.split(',')) {
-      const bounds = text.split('-');
-      const fragment = { text, bounds, start: Number(bounds[0]), end: Number(bounds.at(-1)) };
-      const flaw = flaws.reduce<string | undefined>((found, check) => found ?? check(fragment, completions), undefined);
+    this.#list = list;
+    this.#completions = completions;
+  }
 
-      this.problem ??= flaw ?? orderProblem(this.#spans.at(-1)?.end ?? -1, fragment.start);
-      if (flaw === undefined) this.#spans.push({ start: fragment.start, end: fragment.end });
+  /** The first problem of the text. */
+  get problem(): string | undefined {
+    let previousEnd = -1;
+    for (const { start, end, flaw } of fragmentsOf(this.#list, this.#completions)) {
+      const problem = flaw ?? orderProblem(previousEnd, start);
+      if (problem !== undefined) return problem;
+      previousEnd = end;
     }
+    return undefined;
+  }
+
+  get #spans(): readonly Span[] {
+    if (this.#wellFormed === undefined) {
+      this.#wellFormed = [];
+      for (const fragment of fragmentsOf(this.#list, this.#completions)) {
+        if (fragment.flaw === undefined) this.#wellFormed.push(fragment);
+      }
+    }
+    return this.#wellFormed;
   }
 
   get size(): number {

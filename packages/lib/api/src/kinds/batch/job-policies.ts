@@ -90,11 +90,12 @@ export function validateSuccessPolicy({ successPolicy, completions = 0 }: Spec, 
         ? demand('at least one of succeededCount or succeededIndexes must be specified')
         : fields({ succeededCount: count });
     }
-    const { problem, size } = new IndexSet(succeededIndexes, completions);
+    const indexes = new IndexSet(succeededIndexes, completions);
+    const { problem } = indexes;
     const isParsed = problem === undefined;
     return fields({
       succeededIndexes: [maxLength(indexesTextMax), textThat(() => isParsed, `error parsing succeededIndexes: ${problem}`)],
-      succeededCount: optional(count, upTo(isParsed ? size : 0, 'indexes in the specified succeededIndexes field')),
+      succeededCount: optional(count, upTo(isParsed ? indexes.size : 0, 'indexes in the specified succeededIndexes field')),
     });
   });
   const policy: Rule<Draft<SuccessPolicy>> = fields({
