@@ -95,19 +95,9 @@ export class TestProcess {
 
   #bubblewrapArgs(...command: readonly string[]): string[] {
     // A mutant may delete or change the wrong files, so only the temp directory is writable. The sandbox mounts its own /proc.
-    const mounts = [
-      '--ro-bind',
-      '/',
-      '/',
-      '--dev',
-      '/dev',
-      '--bind',
-      '/proc',
-      '/proc',
-      '--bind',
-      this.#directory,
-      this.#directory,
-    ];
+    const mounts = ['--ro-bind', '/', '/', '--dev', '/dev', '--bind', '/proc', '/proc'];
+    // Root's locks are in /run, so the tests get an empty one.
+    mounts.push('--tmpfs', '/run', '--bind', this.#directory, this.#directory);
     return [...mounts, ...this.#sandbox, ...command];
   }
 
