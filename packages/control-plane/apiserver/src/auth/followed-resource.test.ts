@@ -6,7 +6,7 @@ import { ManualClock, seededRandom, silentLogger } from '@flotilla/base';
 import type { Loose } from '../testing/registries.js';
 import { followResource } from './followed-resource.js';
 
-const binding = (name: string) => ({ metadata: { namespace: 'shop', name } });
+const binding = (name: string) => ({ metadata: { namespace: 'shop', name, uid: name } });
 const event = (type: string, name = '') => ({ type, object: binding(name) });
 
 /** @param rounds the result of each list, and the events of the watch after it */
@@ -15,14 +15,15 @@ function follow(...rounds: { listed: string[] | Error; events?: object[] }[]) {
     async list() {
       const { listed, events = [] } = rounds.shift() ?? (await new Promise<never>(() => {}));
       if (listed instanceof Error) throw listed;
-      registry.watch = () => [events];
-      return { metadata: {}, items: listed.map((name) => ({ object: binding(name) })) };
+      // A watch from any other version would miss changes.
+      registry.watch = (_: unknown, { resourceVersion }: Loose) => (resourceVersion === '7' ? [events] : []);
+      return { metadata: { resourceVersion: '7' }, items: listed.map((name) => ({ object: binding(name) })) };
     },
   };
   const calls: string[] = [];
   const follower = {
     set: ({ metadata }: Loose) => calls.push(`set ${metadata.name}`),
-    delete: ({ metadata }: Loose) => calls.push(`delete ${metadata.name}`),
+    delete: ({ metadata }: Loose) => calls.push(`delete ${metadata.uid}`),
   };
 
   const clock = new ManualClock();

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { kinds, type StatusError } from '@flotilla/api';
-import { failure, type Loose, pod, Registries } from '../../testing/registries.js';
+import { failure, type Loose, pod, Registries, writeOptions } from '../../testing/registries.js';
+import { eviction } from './index.js';
 
 function boundMember(target: object, name: string | symbol): unknown {
   const value: unknown = Reflect.get(target, name);
@@ -204,8 +205,20 @@ describe('pods/eviction and disruption budgets', () => {
     const stored = () => Promise.all([budgetStatus('rehearsed'), client.get(kinds.pods, 'rehearsed')]);
     const before = await stored();
     const body = { metadata: { name: 'rehearsed' }, deleteOptions: { dryRun: ['All'] } };
-    await client.create(kinds.pods, body, { name: 'rehearsed', subresource: 'eviction' });
+    const target = { name: 'rehearsed', subresource: 'eviction' };
+    await client.create(kinds.pods, body, target);
+    await client.create(kinds.pods, { metadata: body.metadata }, { ...target, options: { ...writeOptions, dryRun: true } });
     assert.deepEqual(await stored(), before);
+  });
+
+  test('admission is told whether an eviction is a dry run', async () => {
+    const context: Loose = { admission: { mutate: ({ dryRun }: Loose) => Promise.reject(new Error(`dry run: ${dryRun}`)) } };
+    for (const dryRun of [true, false]) {
+      const request: Loose = { namespace: 'default', name: 'a', body: { metadata: {} }, options: { ...writeOptions, dryRun } };
+      await assert.rejects(async () => eviction.create?.(context, kinds.pods as Loose, request), {
+        message: `dry run: ${dryRun}`,
+      });
+    }
   });
 
   test('a budget records which pod was evicted, and when', async () => {

@@ -210,6 +210,12 @@ for (const [when, revoke, message] of revocations) {
   });
 }
 
+test("a legacy token's user has the name and the UID of its account", async () => {
+  const { verify, storeToken } = newCluster();
+  const { user } = await verify(storeToken());
+  assert.deepEqual([user.username, user.uid], [sub, serviceaccount.uid]);
+});
+
 test('a legacy token needs its claims and the subject of its account', async () => {
   const { verify, storeToken } = newCluster();
   const withClaims = (claims: object) => verify(storeToken({ ...legacyClaims, ...claims }));
