@@ -64,6 +64,7 @@ async function start(t: TestContext, age: 'new' | 'upgraded') {
 
   const lines: string[] = [];
   return {
+    api,
     client,
     state,
     newState,
@@ -302,4 +303,10 @@ test("a control plane that trusts the record's CA without having its key knows t
   writePrivate(join(behind.pki, 'ca.crt'), readCaBundle(behind.pki) + readCaBundle(state.pki));
   const { isPublished, isOutdated } = await readRecord(behind, client, true);
   assert.deepEqual([isPublished, isOutdated], [false, true]);
+});
+
+test('a failure to read the signed configuration is not taken for its absence', async (t) => {
+  const { api, joining } = await start(t, 'new');
+  api.fault = (line) => (line.includes('/clusterroles/') ? { code: 400, reason: 'BadRequest' } : undefined);
+  await assert.rejects(joining, { code: 400 });
 });

@@ -1,4 +1,5 @@
 import childProcess from 'node:child_process';
+import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import type { TestContext } from 'node:test';
 
@@ -9,6 +10,17 @@ export function fakeProgram(t: TestContext, run: (args: readonly string[]) => ob
   syncBuiltinESMExports();
   t.after(() => {
     spawn.mock.restore();
+    syncBuiltinESMExports();
+  });
+}
+
+/** Hides systemd during the test, so that no unit of this machine is started or stopped. */
+export function withoutSystemd(t: TestContext): void {
+  const { existsSync } = fs;
+  const exists = t.mock.method(fs, 'existsSync', (path: string) => path !== '/run/systemd/system' && existsSync(path));
+  syncBuiltinESMExports();
+  t.after(() => {
+    exists.mock.restore();
     syncBuiltinESMExports();
   });
 }

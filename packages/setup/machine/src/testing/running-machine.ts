@@ -19,6 +19,8 @@ export const laterId = machineId(2_000, 'b');
 
 interface FakeSupervisor {
   isRunning: boolean;
+  /** Without one, a command that stops the supervisor finds no process to signal. */
+  hasIdentity: boolean;
   /** What it was told, such as `stop store`. */
   readonly actions: string[];
 }
@@ -51,6 +53,7 @@ export async function runningMachine(
   const api = await FakeCluster.start();
   t.after(() => api.stop());
   const client = api.client();
+  api.proxied = (request) => (request.includes('/readyz') ? {} : undefined);
   api.writeKubeconfig(state.root);
   for (const name of [kubeconfigNames.admin, kubeconfigNames.kubelet('cp1')])
     copyFileSync(state.kubeconfig, join(state.pki, name));
@@ -102,12 +105,12 @@ function nodeOf(name: string, address: string, id: string | undefined): Node {
 }
 
 function fakeSupervisor(t: TestContext, state: StateDir): FakeSupervisor {
-  const supervisor: FakeSupervisor = { isRunning: true, actions: [] };
+  const supervisor: FakeSupervisor = { isRunning: true, hasIdentity: true, actions: [] };
   const record = async (action: string) => void supervisor.actions.push(action);
   const processes = () => state.load()?.specs.map(({ name, component }) => ({ name, component, wanted: true, healthy: true }));
   const control = ControlClient.prototype;
 
-  t.mock.method(control, 'supervisor', async () => (supervisor.isRunning ? {} : undefined));
+  t.mock.method(control, 'supervisor', async () => (supervisor.isRunning && supervisor.hasIdentity ? {} : undefined));
   t.mock.method(control, 'processes', async () => (supervisor.isRunning ? processes() : undefined));
   t.mock.method(control, 'processesOf', async (wanted: string) => processes()?.filter(({ component }) => component === wanted));
   t.mock.method(control, 'act', (name: string, action: string) => record(`${action} ${name}`));

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createHmac } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { CertificateAuthority } from '@flotilla/pki';
 import { systemClock } from '@flotilla/process';
@@ -68,4 +68,18 @@ test('a signature that is missing is waited for, but not for ever', async (t) =>
   let nowMs = 0;
   t.mock.method(systemClock, 'monotonicMs', () => (nowMs += 600_000));
   await assert.rejects(discover(['{}']), /does not know the token "abcdef"/);
+});
+
+test('advice on firewalls is given only if the connection may have been filtered', async (t) => {
+  let code = '';
+  t.mock.method(Socket.prototype, 'connect', function (this: Socket) {
+    return this.destroy(Object.assign(new Error(code), { code }));
+  });
+  const isAdvised = (failure: string, ownAddress?: string) => {
+    code = failure;
+    return discoverCluster('192.0.2.1:6443', token, [], ownAddress).catch(({ message }: Error) => /ufw allow/.test(message));
+  };
+  assert.equal(await isAdvised('EHOSTUNREACH', '192.0.2.2'), true);
+  assert.equal(await isAdvised('EHOSTUNREACH'), false);
+  assert.equal(await isAdvised('ECONNREFUSED', '192.0.2.2'), false);
 });

@@ -1,11 +1,20 @@
 // @test bundle
 
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { StatusError } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { certificateNames, keyFileNames, writePrivate } from '@flotilla/cluster';
+import { TestAuthority } from '@flotilla/process/testing';
+import { isolatedNetwork, requires } from '@flotilla/testing';
+import { uploadSettings } from '../../cluster/publish-cluster-config.js';
+import { StoreMembers } from '../../cluster/store-members.js';
+import { fakeMember } from '../../testing/fake-members.js';
+import { withoutSystemd } from '../../testing/fake-program.js';
+import { runningMachine } from '../../testing/running-machine.js';
 import { savedControlPlane } from '../../testing/saved-control-plane.js';
 import { testMachine } from '../../testing/test-machine.js';
 import { joinControlPlaneSteps } from './join-as-control-plane.js';
@@ -47,4 +56,63 @@ test("the store's steps are left out with a store elsewhere, and the check of it
   assert.deepEqual(skipped({}), []);
   assert.deepEqual(skipped({}, ['Firewall']), ['ports']);
   assert.deepEqual(skipped({ storeHosts: ['192.0.2.2'] }), ['ports', 'promote']);
+});
+
+/** cp1 joins cp2. Both are at loopback addresses, and the API still lists cp1 from an earlier attempt. */
+async function joining(t: TestContext) {
+  const [own, peer] = [fakeMember(1, { address: '127.0.8.1', isLearner: true }), fakeMember(2, { address: '127.0.8.2' })];
+  const host = { name: own.name, address: own.address };
+  const running = await runningMachine(t, [own, peer], { host });
+  const cluster = { bootstrap: running.client, key: Buffer.alloc(32) };
+  const steps = joinControlPlaneSteps(running.state, { ...testMachine('cp1'), host }, cluster, running.print);
+  return { ...running, own, peer, run: async (wanted: string) => steps.find(({ id }) => id === wanted)?.run() };
+}
+
+test(
+  "the check of the ports replaces an earlier member only if the machine's data is gone",
+  requires(isolatedNetwork),
+  async (t) => {
+    const { state, store, own, peer, run } = await joining(t);
+    await assert.rejects(run('ports'), /cannot reach the store on .* at 127\.0\.8\.2;/);
+
+    for (const port of [2379, 2380]) {
+      const server = createServer((socket) => socket.end());
+      t.after(() => server.close());
+      await once(server.listen(port, peer.address), 'listening');
+    }
+    await run('ports');
+    assert.deepEqual(store.changes, []);
+
+    // The store connects to a member as soon as it is added.
+    const { expect } = StoreMembers.prototype;
+    t.mock.method(StoreMembers.prototype, 'expect', async function (this: StoreMembers, ...args: Parameters<typeof expect>) {
+      await expect.apply(this, args);
+      const socket = connect(2380, own.address).on('error', () => {});
+      t.after(() => socket.destroy());
+    });
+    t.mock.method(state, 'load', () => undefined);
+    await run('ports');
+    assert.deepEqual(store.changes, ['remove 1', `add ${own.address}`]);
+  },
+);
+
+test('a join promotes its member through the other control planes', async (t) => {
+  const { store, own, run } = await joining(t);
+  own.state = 'down';
+  await run('promote');
+  assert.deepEqual(store.changes, ['promote 1']);
+});
+
+test('a repeated join keeps the member whose data the machine has', async (t) => {
+  const { state, client, store, supervisor, run } = await joining(t);
+  supervisor.hasIdentity = false;
+  withoutSystemd(t);
+  const { cert, key } = new TestAuthority().pair;
+  writePrivate(join(state.pki, 'ca.crt'), cert);
+  writePrivate(join(state.pki, 'ca.key'), key);
+  await uploadSettings(client, testMachine('cp1').settings);
+
+  await run('start');
+  const initialCluster = 'cp2=https://127.0.8.2:2380,cp1=https://127.0.8.1:2380';
+  assert.deepEqual([store.changes, state.load()?.machine?.member], [[], { name: 'cp1', initialCluster, state: 'existing' }]);
 });

@@ -10,8 +10,8 @@ import { type SavedCluster, storePeerUrl, writePrivate } from '@flotilla/cluster
 import { isolatedNetwork, requires } from '@flotilla/testing';
 import { localMembers, storeMemberOf } from '../../cluster/identity/local-member.js';
 import { fakeMember } from '../../testing/fake-members.js';
-import { fakeProgram } from '../../testing/fake-program.js';
-import { recordMembers, runningMachine } from '../../testing/running-machine.js';
+import { fakeProgram, withoutSystemd } from '../../testing/fake-program.js';
+import { laterId, recordMembers, runningMachine } from '../../testing/running-machine.js';
 import { restoreSteps } from './restore.js';
 import { refuseRunningPeers } from './running-peers.js';
 
@@ -60,6 +60,29 @@ for (const isLink of [false, true])
     assert.match(command.flags['initial-cluster-token'] ?? '', /^restored-/);
     assert.equal(steps.at(-1)?.isDone?.(), false);
   });
+
+test('a restored control plane takes its name back from a later machine', async (t) => {
+  const { replace, addNode, nodeNames } = await start(t);
+  withoutSystemd(t);
+  await addNode('cp1', '192.0.2.3', laterId);
+  await (await replace()).at(-1)?.run();
+  assert.deepEqual(await nodeNames(), []);
+});
+
+test("a restore leaves a machine's pods running, and stops a local cluster's as it is told to", async (t) => {
+  const { state, supervisor, print } = await start(t);
+  withoutSystemd(t);
+  supervisor.hasIdentity = false;
+  const stop = async (force: boolean) => {
+    await (await restoreSteps(state, join(state.root, 'snapshot'), force, print))[0]?.run();
+    return supervisor.actions.splice(0);
+  };
+  assert.deepEqual(await stop(true), []);
+
+  const { cluster, specs } = state.load()!;
+  state.save({ cluster, specs: specs.map(({ podsRootDir, ...spec }) => spec) });
+  assert.deepEqual([await stop(false), await stop(true)], [[], ['stop kubelet']]);
+});
 
 test('a restore that fails or is interrupted leaves the data', async (t) => {
   const { dataDir, command, replace, dataIn } = await start(t);

@@ -118,6 +118,7 @@ test("a store host issues its certificates from the store's new CA", async (t) =
   for (const phase of [await trust(), signWithNextKeys, dropPreviousKeys]) {
     await installKeys(other, { files: readKeyFiles(await enter(phase), filesOfCa('store-ca')) });
     assert.equal(await accepts(other.pki, state.pki), true);
+    assert.equal(readKeyFiles(other.pki)['ca.key'], null, 'a store host has no CA of the cluster');
   }
 });
 

@@ -1,0 +1,45 @@
+// @test bundle
+
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { createEncryptionKey, encryptionConfigText, keyFileNames, writePrivate } from '@flotilla/cluster';
+import { ControlClient } from '@flotilla/supervisor';
+import { fakeKeyHolders } from '../../testing/key-holders.js';
+import { runningMachine } from '../../testing/running-machine.js';
+import { savedControlPlane } from '../../testing/saved-control-plane.js';
+import { installKeys, restartComponent } from './install-keys.js';
+
+test('an installation ends only once the API server has loaded the key', async (t) => {
+  const machine = await runningMachine(t);
+  const { state, pages, supervisor } = machine;
+  const { asked } = fakeKeyHolders(t, machine);
+  writePrivate(join(state.pki, keyFileNames.encryptionConfig), encryptionConfigText({ keys: [] }));
+  const loaded = pages.get('/metrics')!;
+  pages.set('/metrics', () => {
+    pages.set('/metrics', loaded);
+    return 'hash="sha256:earlier"';
+  });
+
+  await installKeys(state, { encryption: { keys: [createEncryptionKey()] } });
+  assert.deepEqual([asked, supervisor.actions], [['/metrics'], []]);
+});
+
+test('a process is restarted only once the one before is healthy, and a stopped one stays stopped', async (t) => {
+  const processes = [
+    { name: 'stopped', wanted: false, healthy: true },
+    { name: 'a', wanted: true, healthy: true },
+    { name: 'b', wanted: true, healthy: true },
+  ];
+  const events: string[] = [];
+  const [, first] = processes;
+  t.mock.method(ControlClient.prototype, 'act', async (name: string) => void events.push(`restart ${name}`));
+  t.mock.method(ControlClient.prototype, 'processesOf', async () => {
+    first!.healthy = events.at(-1) !== 'restart a';
+    events.push('look');
+    return processes;
+  });
+
+  await restartComponent(savedControlPlane(t), 'kubelet');
+  assert.deepEqual(events, ['look', 'restart a', 'look', 'look', 'restart b', 'look']);
+});
