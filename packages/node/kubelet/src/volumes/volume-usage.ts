@@ -109,7 +109,9 @@ export class VolumeUsage {
     const isNewlyUsed = inUse !== this.#inUseText();
     if (isUrgent && (hasChanged || isNewlyUsed))
       return sinceMs >= Math.min(tookMs * pauseFactor.urgent, periodMs) || tookMs < 1_000;
-    return sinceMs >= Math.max(tookMs * pauseFactor.usual, isNewlyUsed ? 0 : hasChanged ? periodMs : idlePeriodMs);
+
+    const hasPaused = sinceMs >= tookMs * pauseFactor.usual;
+    return hasPaused && (isNewlyUsed || sinceMs >= (hasChanged ? periodMs : idlePeriodMs));
   }
 
   #inUse(): ReturnType<ClaimedVolumes['locals']> {
