@@ -237,10 +237,11 @@ describe('Jobs', { concurrency: true }, () => {
 
   test('a running Job gets its new labels, and does not run again', async () => {
     const app = await newNamespace();
-    await app.deploy([job('slow')], { timeoutMs: 1 });
+    const keptForADay = job('slow', { ttlSecondsAfterFinished: 86_400 });
+    await app.deploy([keptForADay], { timeoutMs: 1 });
     const { uid } = (await app.request('GET', 'jobs/migrate')).metadata;
 
-    const labelled = { ...job('slow'), metadata: { name: 'migrate', labels: { team: 'shop' } } };
+    const labelled = { ...keptForADay, metadata: { name: 'migrate', labels: { team: 'shop' } } };
     const onLine = (line: string) =>
       line.includes('waiting for the run') && cluster.setPodFate({ namespace: app.namespace }, { exitCode: 0 });
     await ok(app.deploy([labelled], { onLine }));

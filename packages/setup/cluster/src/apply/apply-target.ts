@@ -15,6 +15,8 @@ export interface ApplyOptions {
   readonly dryRun?: boolean | undefined;
   /** Leaves `spec.replicas` of an existing object alone, as an autoscaler needs. */
   readonly keepsReplicas?: boolean | undefined;
+  /** Fails with NotFound instead of creating the object. */
+  readonly onlyUpdates?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -47,7 +49,7 @@ async function applyOnce(client: ApiClient, target: Target, options: ApplyOption
 
   const resource = client.resource<KubernetesObject>(type);
   const before = await resource.get(name, { namespace, signal }).catch((error: unknown) => {
-    if (hasReason(error, 'NotFound')) return undefined;
+    if (hasReason(error, 'NotFound') && !options.onlyUpdates) return undefined;
     throw error;
   });
 

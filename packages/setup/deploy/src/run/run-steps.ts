@@ -1,9 +1,9 @@
 import type { Persisted } from '@flotilla/api';
-import { fieldAt, isJob, isWorkload, nameIn } from '../objects.js';
+import { isJob, isWorkload, nameIn } from '../objects.js';
 import type { Step } from '../plan/step.js';
 import type { Session } from '../session.js';
 import { type Awaited, waitUntilReady } from '../wait/wait.js';
-import { deleteJob, finishEarlierRun, write } from './write.js';
+import { deleteJob, finishEarlierRun, updateEndedJob, write } from './write.js';
 
 /**
  * Carries out the steps in order, and waits for all workloads.
@@ -17,10 +17,14 @@ export async function runSteps(
   written: Step[],
   afterWrite: (step: Step) => Promise<void>,
 ): Promise<void> {
-  const apply = async (step: Step): Promise<Persisted> => {
-    const stored = await write(session, step);
+  const record = async (step: Step): Promise<void> => {
     written.push(step);
     await afterWrite(step);
+  };
+
+  const apply = async (step: Step): Promise<Persisted> => {
+    const stored = await write(session, step);
+    await record(step);
     return stored;
   };
 
@@ -28,10 +32,10 @@ export async function runSteps(
     const { live } = step;
     if (live !== undefined) {
       const runsAgain = await finishEarlierRun(session, step, live, written.length > 0);
-      // A Job with a time to live may be gone by now, and an apply would create it and so run it again.
-      const mayBeGone = fieldAt(live, 'spec', 'ttlSecondsAfterFinished') !== undefined;
-      if (!runsAgain && step.changesOutsideTemplate && !mayBeGone) await apply(step);
-      if (!runsAgain) return;
+      if (!runsAgain) {
+        if (step.changesOutsideTemplate && (await updateEndedJob(session, step))) await record(step);
+        return;
+      }
       await deleteJob(session, step, live);
     }
     const stored = await apply(step);

@@ -32,6 +32,16 @@ export async function write(session: Session, step: Step): Promise<Persisted> {
   return after;
 }
 
+/**
+ * Updates a Job that has ended, unless its time to live has deleted it: to create it would run it again.
+ * @returns whether it still existed
+ */
+export async function updateEndedJob(session: Session, step: Step): Promise<boolean> {
+  const { client, signal } = session;
+  const update = () => applyTarget(client, step, { onlyUpdates: true, signal }).catch(ignoreNotFound);
+  return (await repeating(session, update)) !== undefined;
+}
+
 function isPassing(error: unknown): boolean {
   // A new namespace gets its ServiceAccount a moment later, and only the message says that a pod was rejected for that.
   const lacksAccount = hasReason(error, 'Forbidden') && /serviceaccount "default" not found/.test(error.message);
