@@ -59,3 +59,11 @@ test('a Node that cannot be read is not taken to have nothing of its own', async
     'n1: any settings under machines.n1, any labels and taints',
   ]);
 });
+
+test('a setting is printed as a shell needs it after --set', async (t) => {
+  const nodes = { cp1: machine({}), 'n.example': machine({ 'kubelet.maxPods': 50 }), n2: machine({ 'kubeletArgs.x': '<1 Gi' }) };
+  assert.deepEqual(await linesFor(t, nodes), [
+    String.raw`n.example: 'machines.n'\\'.example.kubelet.maxPods=50'`,
+    "n2: 'machines.n2.kubeletArgs.x=<1 Gi'",
+  ]);
+});

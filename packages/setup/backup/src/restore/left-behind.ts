@@ -1,5 +1,6 @@
 import { equalJson, type Node, parseJson } from '@flotilla/api';
 import { settingsReportOf } from '@flotilla/api/internal/settings.js';
+import { shellWords } from '@flotilla/base';
 import type { SavedEntry } from '../access/registry.js';
 import type { Manifest } from '../archive/format.js';
 import { readJsonLines } from '../archive/json-lines.js';
@@ -35,7 +36,7 @@ export async function leftBehind(store: string, manifest: Manifest, setup: Setup
       const defaults = name === source ? firstDefaults : joinDefaults;
       parts.push(...ownSettings(name, values, { ...restored, ...defaults }));
     } else if (source !== undefined && name !== source) {
-      parts.push(`any settings under machines.${name}`);
+      parts.push(`any settings under ${shellWords(sectionOf(name))}`);
     }
 
     if (node === undefined) parts.push('any labels and taints');
@@ -65,10 +66,12 @@ type Values = Readonly<Record<string, unknown>>;
 function ownSettings(name: string, values: Values, inherited: Values): string[] {
   return Object.entries(values)
     .filter(([key, value]) => !equalJson(value, inherited[key]))
-    .map(
-      ([key, value]) =>
-        `machines.${name.replaceAll('.', '\\.')}.${key}=${typeof value === 'string' ? value : JSON.stringify(value)}`,
-    );
+    .map(([key, value]) => shellWords(`${sectionOf(name)}.${key}=${typeof value === 'string' ? value : JSON.stringify(value)}`));
+}
+
+/** In a setting's name, a dot that is part of the machine's name needs a backslash. */
+function sectionOf(machine: string): string {
+  return `machines.${machine.replaceAll('.', '\\.')}`;
 }
 
 function ownLabelsAndTaints({ metadata, spec }: Node): readonly string[] {
