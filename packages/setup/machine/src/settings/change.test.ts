@@ -276,6 +276,14 @@ test('bad input is refused before anything changes', async () => {
   for (const [request, error] of cases) assert.throws(() => propose(request(), new Model().facts, 1), error);
 });
 
+test("escaping the dots of a machine's name avoids no check of --unset", () => {
+  const model = new Model();
+  model.machines.set('n.example', testMachine('n.example'));
+  const setting = String.raw`machines.n\.example.kubelet.maxPods`;
+  assert.throws(() => propose(unset(String.raw`machines.n\.example`), model.facts, 1), /name a setting or a section below/);
+  assert.throws(() => propose(readRequest(undefined, [`${setting}=50`], [setting]), model.facts, 1), /both set and unset/);
+});
+
 test("a kubelet keeps the flags of its join when the cluster's change", async () => {
   const model = new Model();
   model.machines.set('n1', testMachine('n1', { 'kubeletArgs.v': '4' }));

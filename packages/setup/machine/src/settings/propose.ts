@@ -8,7 +8,17 @@ import { takesFile } from './read-request.js';
 import { type Change, type Entry, entriesFor, isSameTarget, type Target } from './record.js';
 import { nameOf, type RequestedAssignment, type SettingsRequest } from './request.js';
 import { isClaim, unverifiedShared } from './unverified.js';
-import { appliesTo, defaultValues, isCopiedFile, isSameValue, isWithin, machineKeys, pathOf, sectionOf } from './values.js';
+import {
+  appliesTo,
+  defaultValues,
+  isCopiedFile,
+  isSameName,
+  isSameValue,
+  isWithin,
+  machineKeys,
+  pathOf,
+  sectionOf,
+} from './values.js';
 
 /** A change that is not in the record yet. */
 export interface ProposedChange extends Change, Pick<SettingsRequest, 'decidedBy'> {
@@ -72,7 +82,7 @@ function assignmentsToMake(
   const needsNames = [known, ...facts.members.map((member) => currentValues(member)['certSANs'])].some(lacksName);
   const names = needsNames ? [{ key: 'certSANs', value: [...new Set([...known, ...addedSANs])] }] : [];
 
-  const contradicted = set.find((assignment) => unset.includes(nameOf(assignment)));
+  const contradicted = set.find((assignment) => unset.some((name) => isSameName(name, nameOf(assignment))));
   if (contradicted !== undefined)
     throw new ConfigError(`${nameOf(contradicted)} is both set and unset; remove it from one of the two`);
 
@@ -96,7 +106,7 @@ function removals(name: string, facts: SettingsFacts): readonly RequestedAssignm
     keys.filter((key) => appliesTo(key, member)).map((key) => ({ key, machine: member.name })),
   );
 
-  const namesWholeMachine = name === 'machines' || facts.members.some((member) => name === `machines.${member.name}`);
+  const namesWholeMachine = name === 'machines' || facts.members.some((member) => isSameName(name, `machines.${member.name}`));
   if (namesWholeMachine) throw new ConfigError(`--unset: name a setting or a section below "${name}"`);
 
   const found = [...shared, ...own].filter((assignment) => isWithin(nameOf(assignment), name));

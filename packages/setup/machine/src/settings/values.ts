@@ -42,6 +42,11 @@ export function isWithin(key: string, name: string): boolean {
   return `${pathOf(key).join('.')}.`.startsWith(`${pathOf(name).join('.')}.`);
 }
 
+/** Whether two names are equal but for the escapes of their dots. */
+export function isSameName(a: string, b: string): boolean {
+  return pathOf(a).join('.') === pathOf(b).join('.');
+}
+
 export function isCopiedFile(value: unknown): value is CopiedFile {
   return isRecord(value) && typeof value['path'] === 'string' && typeof value['id'] === 'string';
 }
