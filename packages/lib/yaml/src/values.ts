@@ -16,6 +16,8 @@ export interface ReadOptions {
   readonly rejectsTags?: boolean;
   /** Whether a block scalar at the end of a file without a trailing newline gets one, as it does in kubectl. */
   readonly addsFinalBreak?: boolean;
+  /** Is called for an unknown tag, and for an anchor without a value. Each is more likely an unquoted value, such as a password. */
+  readonly onDroppedWord?: (line: number, firstCharacter: '!' | '&') => void;
 }
 
 export interface DuplicateKey {
@@ -37,6 +39,7 @@ export interface YamlDocument {
 }
 
 const standardTag = 'tag:yaml.org,2002:';
+const anchorAfterKey = /[ \t]*:[ \t]+&/y;
 
 export function isMergeKey(node: YamlNode): boolean {
   return node.kind === 'scalar' && node.text === '<<' && (node.tag === '?' || node.tag === `${standardTag}merge`);
@@ -96,6 +99,7 @@ export class ValueReader {
     if (node.kind === 'sequence') return node.items.map((item) => this.#value(item));
     if (node.kind === 'mapping') return this.#fill({}, node, undefined);
     const value = this.#scalar(node);
+    if (this.#options.onDroppedWord !== undefined) this.#noteDroppedWord(node);
     if (typeof value === 'string') return this.#isUnfinishedBlock(node) ? value.replace(/\n$/, '') : value;
     if (value === null) return null;
     if (node.tag === '?' && this.#options.keepsText?.(this.#path, node.text) === true) return node.text;
@@ -169,10 +173,24 @@ export class ValueReader {
   }
 
   #noteDuplicate(name: string, key: YamlNode, value: YamlNode, isMerged: boolean): void {
-    this.#lineOf ??= lineFinder(this.#text);
     const shown = key.kind === 'scalar' && typeof scalarValue(key) === 'string' ? JSON.stringify(name) : name;
-    const message = `line ${this.#lineOf(value.start)}: key ${shown} already set in map`;
+    const message = `line ${this.#line(value)}: key ${shown} already set in map`;
     this.#duplicates.push({ message, isMerged, offset: key.start });
+  }
+
+  #noteDroppedWord(node: ScalarNode): void {
+    const { tag, start, end } = node;
+    const hasUnknownTag = this.#text[start] === '!' && tag !== '?' && !tag.startsWith(standardTag);
+    if (hasUnknownTag) this.#options.onDroppedWord?.(this.#line(node), '!');
+
+    // A missing value is located at the end of its key.
+    anchorAfterKey.lastIndex = start;
+    if (start === end && anchorAfterKey.test(this.#text)) this.#options.onDroppedWord?.(this.#line(node), '&');
+  }
+
+  #line({ start }: YamlNode): number {
+    this.#lineOf ??= lineFinder(this.#text);
+    return this.#lineOf(start);
   }
 
   #error(reason: string, node: YamlNode): YamlError {

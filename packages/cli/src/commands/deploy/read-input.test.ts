@@ -60,3 +60,25 @@ test('a password that YAML reads as a tag is not quoted', (t) => {
     assert.throws(() => readInput({ filename: [directory] }), /line 5: invalid tag; put a value that begins with "!" in quotes$/);
   }
 });
+
+for (const [value, first] of [
+  ['!horse$1', '!'],
+  ['!correct horse', '!'],
+  ['! horse', '!'],
+  ['&horse', '&'],
+  ['"!horse"', undefined],
+  ['!!str horse', undefined],
+  ['&name horse', undefined],
+  ['horse&!', undefined],
+  ['', undefined],
+  ['# &horse', undefined],
+] as const)
+  test(`the value ${value || 'that is missing'} gets ${first ? 'a warning that does not quote it' : 'no warning'}`, (t) => {
+    const { mock } = t.mock.method(console, 'error', () => {});
+    const secret = `${app}\n---\napiVersion: v1\nkind: Secret\nstringData:\n  PASSWORD: ${value}\nmetadata: { name: app }\n`;
+    readInput({ filename: [directoryWith(t, { 'app.yaml': secret })] });
+
+    const warnings = mock.calls.map((call) => String(call.arguments[0]).replace(/^.*app\.yaml: /, ''));
+    const expected = `line 6: YAML drops a value's first word if it begins with "${first}"; put the value in quotes`;
+    assert.deepEqual(warnings, first ? [expected] : []);
+  });

@@ -49,9 +49,12 @@ export function readManifests(path: string, warn?: Warn, onInvalid: OnInvalid = 
 export function parseManifests(text: string, path: string, warn?: Warn, onInvalid: OnInvalid = rethrow): KubernetesObject[] {
   const comment = jsonCommentProblem(text);
   if (comment !== undefined) throw new ConfigError(`error parsing ${path}: ${comment}`);
+
+  const onDroppedWord = (line: number, first: string) =>
+    warn?.(`${path}: line ${line}: YAML drops a value's first word if it begins with "${first}"; put the value in quotes`);
   let documents: readonly YamlDocument[];
   try {
-    documents = parseManifestDocuments(text);
+    documents = parseManifestDocuments(text, { onDroppedWord });
   } catch (error) {
     throw new ConfigError(`error parsing ${path}: error converting YAML to JSON: ${errorMessage(error)}`);
   }
