@@ -16,7 +16,7 @@ export function readInput(flags: FileSelection & { readonly secret?: readonly st
       return readManifestFiles({ filename: [path] }, printWarning);
     } catch (error) {
       // A project's directory often has both, while its owner moves from one to the other.
-      if (!(error instanceof ComposeFileError) || flags.filename.includes(path)) throw withoutQuotedValue(error);
+      if (!(error instanceof ComposeFileError) || flags.filename.includes(path)) throw error;
       composeFiles.push(error);
       return [];
     }
@@ -25,16 +25,6 @@ export function readInput(flags: FileSelection & { readonly secret?: readonly st
 
   for (const { path } of composeFiles) printWarning(`skipping ${path}, which is a Docker Compose file`);
   return { manifests, envSecrets };
-}
-
-/** The parser quotes a wrong alias or tag, which may be a password that begins with `*` or `!`. */
-function withoutQuotedValue(error: unknown): unknown {
-  const [, place, reason = ''] = /^(.*?: yaml: line \d+): (.*)/.exec(errorMessage(error)) ?? [];
-  if (reason.startsWith('unidentified alias'))
-    return new ConfigError(`${place}: unidentified alias; put a value that begins with "*" in quotes`);
-  if (/^(undeclared tag handle|tag name|cannot decode)/.test(reason))
-    return new ConfigError(`${place}: invalid tag; put a value that begins with "!" in quotes`);
-  return error;
 }
 
 function readEnvSecret(argument: string): EnvSecret {

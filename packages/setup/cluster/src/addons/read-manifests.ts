@@ -56,12 +56,21 @@ export function parseManifests(text: string, path: string, warn?: Warn, onInvali
   try {
     documents = parseManifestDocuments(text, { onDroppedWord });
   } catch (error) {
-    throw new ConfigError(`error parsing ${path}: error converting YAML to JSON: ${errorMessage(error)}`);
+    throw new ConfigError(`error parsing ${path}: error converting YAML to JSON: ${withoutQuotedValue(errorMessage(error))}`);
   }
   return documents.flatMap(({ value, duplicates }) => {
     for (const { message, isMerged } of duplicates) if (!isMerged) warn?.(`${path}: ${message}; the last value is used`);
     return flatten(value, path, onInvalid);
   });
+}
+
+/** The parser quotes a wrong alias or tag, which may be a password that begins with `*` or `!`. */
+function withoutQuotedValue(message: string): string {
+  const [, place, reason = ''] = /^(yaml: line \d+): (.*)/.exec(message) ?? [];
+  if (reason.startsWith('unidentified alias')) return `${place}: unidentified alias; put a value that begins with "*" in quotes`;
+  if (/^(undeclared tag handle|tag name|cannot decode)/.test(reason))
+    return `${place}: invalid tag; put a value that begins with "!" in quotes`;
+  return message;
 }
 
 function flatten(value: unknown, path: string, onInvalid: OnInvalid): KubernetesObject[] {
