@@ -39,6 +39,7 @@ export interface YamlDocument {
 }
 
 const standardTag = 'tag:yaml.org,2002:';
+const knownTags = new Set(['str', 'null', 'bool', 'int', 'float', 'binary', 'timestamp'].map((name) => standardTag + name));
 const anchorAfterKey = /[ \t]*:[ \t]+&/y;
 
 export function isMergeKey(node: YamlNode): boolean {
@@ -81,6 +82,7 @@ export class ValueReader {
   readonly #text: string;
   readonly #options: ReadOptions;
   readonly #path: string[] = [];
+  readonly #notedWords = new Set<ScalarNode>();
   #duplicates: DuplicateKey[] = [];
   #lineOf: ((offset: number) => number) | undefined;
 
@@ -179,8 +181,12 @@ export class ValueReader {
   }
 
   #noteDroppedWord(node: ScalarNode): void {
+    // An alias or a merge reads a node again.
+    if (this.#notedWords.has(node)) return;
+    this.#notedWords.add(node);
+
     const { tag, start, end } = node;
-    const hasUnknownTag = this.#text[start] === '!' && tag !== '?' && !tag.startsWith(standardTag);
+    const hasUnknownTag = this.#text[start] === '!' && tag !== '?' && !knownTags.has(tag);
     if (hasUnknownTag) this.#options.onDroppedWord?.(this.#line(node), '!');
 
     // A missing value is located at the end of its key.

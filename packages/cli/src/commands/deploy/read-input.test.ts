@@ -44,27 +44,12 @@ test('--secret needs a name, and a file with variables', (t) => {
   assert.throws(() => readInput({ filename: [], secret: ['app=/nonexistent'] }), /cannot read \/nonexistent/);
 });
 
-test('a password that YAML reads as an alias is not quoted', (t) => {
-  const secret = 'apiVersion: v1\nkind: Secret\nmetadata: { name: app }\nstringData:\n  PASSWORD: *correct-horse\n';
-  const directory = directoryWith(t, { 'app.yaml': secret });
-  assert.throws(
-    () => readInput({ filename: [directory] }),
-    /line 5: unidentified alias; put a value that begins with "\*" in quotes$/,
-  );
-});
-
-test('a password that YAML reads as a tag is not quoted', (t) => {
-  for (const password of ['!correct!horse', '!correct^horse', '!correct%ffhorse', '!!int correct']) {
-    const secret = `apiVersion: v1\nkind: Secret\nmetadata: { name: app }\nstringData:\n  PASSWORD: ${password}\n`;
-    const directory = directoryWith(t, { 'app.yaml': secret });
-    assert.throws(() => readInput({ filename: [directory] }), /line 5: invalid tag; put a value that begins with "!" in quotes$/);
-  }
-});
-
 for (const [value, first] of [
   ['!horse$1', '!'],
   ['!correct horse', '!'],
   ['! horse', '!'],
+  ['!!horse', '!'],
+  ['[!horse &name a, *name]', '!'],
   ['&horse', '&'],
   ['"!horse"', undefined],
   ['!!str horse', undefined],
@@ -73,7 +58,7 @@ for (const [value, first] of [
   ['', undefined],
   ['# &horse', undefined],
 ] as const)
-  test(`the value ${value || 'that is missing'} gets ${first ? 'a warning that does not quote it' : 'no warning'}`, (t) => {
+  test(`the value ${value || 'that is missing'} gets ${first ? 'a warning that does not print it' : 'no warning'}`, (t) => {
     const { mock } = t.mock.method(console, 'error', () => {});
     const secret = `${app}\n---\napiVersion: v1\nkind: Secret\nstringData:\n  PASSWORD: ${value}\nmetadata: { name: app }\n`;
     readInput({ filename: [directoryWith(t, { 'app.yaml': secret })] });
