@@ -284,6 +284,13 @@ test("escaping the dots of a machine's name avoids no check of --unset", () => {
   assert.throws(() => propose(readRequest(undefined, [`${setting}=50`], [setting]), model.facts, 1), /both set and unset/);
 });
 
+test("--unset refuses the first labels of a machine's name", () => {
+  const model = new Model();
+  model.machines.set('vm.example.com', testMachine('vm.example.com', { 'kubeletArgs.v': '4' }));
+  for (const name of ['machines.vm', 'machines.vm.example'])
+    assert.throws(() => propose(unset(name), model.facts, 1), /name a setting or a section below/);
+});
+
 test("a kubelet keeps the flags of its join when the cluster's change", async () => {
   const model = new Model();
   model.machines.set('n1', testMachine('n1', { 'kubeletArgs.v': '4' }));

@@ -106,7 +106,7 @@ function removals(name: string, facts: SettingsFacts): readonly RequestedAssignm
     keys.filter((key) => appliesTo(key, member)).map((key) => ({ key, machine: member.name })),
   );
 
-  const namesWholeMachine = name === 'machines' || facts.members.some((member) => isSameName(name, `machines.${member.name}`));
+  const namesWholeMachine = name === 'machines' || facts.members.some((member) => isWithin(`machines.${member.name}`, name));
   if (namesWholeMachine) throw new ConfigError(`--unset: name a setting or a section below "${name}"`);
 
   const found = [...shared, ...own].filter((assignment) => isWithin(nameOf(assignment), name));
