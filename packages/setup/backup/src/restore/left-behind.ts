@@ -1,4 +1,4 @@
-import { equalJson, type Node, parseJson } from '@flotilla/api';
+import { equalJson, isRecord, type Node, parseJson } from '@flotilla/api';
 import { settingsReportOf } from '@flotilla/api/internal/settings.js';
 import { shellWords } from '@flotilla/base';
 import type { SavedEntry } from '../access/registry.js';
@@ -66,7 +66,18 @@ type Values = Readonly<Record<string, unknown>>;
 function ownSettings(name: string, values: Values, inherited: Values): string[] {
   return Object.entries(values)
     .filter(([key, value]) => !equalJson(value, inherited[key]))
-    .map(([key, value]) => shellWords(`${sectionOf(name)}.${key}=${typeof value === 'string' ? value : JSON.stringify(value)}`));
+    .map(([key, value]) => describeSetting(`${sectionOf(name)}.${key}`, value));
+}
+
+/** Returns the argument of `--set`. A repeated flag has none, because `--set` takes a flag's value as text. */
+function describeSetting(name: string, value: unknown): string {
+  if (typeof value === 'string') return shellWords(`${name}=${value}`);
+  const isCopiedFile = isRecord(value) && typeof value['path'] === 'string' && typeof value['id'] === 'string';
+  if (isCopiedFile) return shellWords(`${name}=${value['path']}`);
+
+  const assignment = shellWords(`${name}=${JSON.stringify(value)}`);
+  const isRepeatedFlag = Array.isArray(value) && /Args\.[^.]+$/.test(name);
+  return isRepeatedFlag ? `${assignment} (in a settings file)` : assignment;
 }
 
 /** In a setting's name, a dot that is part of the machine's name needs a backslash. */
