@@ -30,7 +30,11 @@ const checks: readonly Check[] = [
  * @returns a function that gives their results. It runs live checks again, against the current configuration if it gets one
  */
 export function startChecks(context: CheckContext): (saved?: CheckContext['saved']) => Promise<readonly CheckResult[]> {
-  const start = (check: Check, given: CheckContext) => ((check.applies?.(given) ?? true) ? [runCheck(check, given)] : []);
+  const start = (check: Check, given: CheckContext) => {
+    const applies = check.applies?.(given) ?? true;
+    return applies ? [runCheck(check, given)] : [];
+  };
+
   const runs = checks.map((check) => ({ check, results: check.live ? undefined : start(check, context) }));
   return (saved = context.saved) =>
     Promise.all(runs.flatMap(({ check, results }) => results ?? start(check, { ...context, saved })));

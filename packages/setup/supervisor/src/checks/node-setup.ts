@@ -10,7 +10,7 @@ const containerdSocket = '/run/containerd/containerd.sock';
 /**
  * The runtime that a kubelet with `--container-runtime-endpoint=auto` will choose at its first start.
  * @param warn is called with the reason if containerd is installed but cannot be used
- * @param expectsAddOn asks instead what it would choose if containerd had CNI plugins
+ * @param expectsAddOn if true, returns the runtime that it would choose if containerd had CNI plugins
  */
 export async function automaticRuntime(
   warn: (line: string) => void = () => {},
@@ -27,8 +27,9 @@ export async function automaticRuntime(
 }
 
 /**
- * Selects a containerd without CNI plugins, which the kubelet would pass over, if a network add-on may install them.
- * A joining machine may not read the cluster's workloads, so direct routing is the sign: clusters with an add-on use it.
+ * Selects a containerd without CNI plugins, which the kubelet would skip, if a network add-on may install them.
+ * A joining machine is not allowed to read the cluster's workloads, so it cannot look for the add-on. It goes by direct pod
+ * routing instead, which clusters with an add-on use.
  * @param before the machine that an earlier `init` or `join` saved
  */
 export async function withAddOnRuntime(
@@ -38,11 +39,14 @@ export async function withAddOnRuntime(
   choose: typeof automaticRuntime = automaticRuntime,
 ): Promise<Machine> {
   if (machine.runtime !== 'auto' || (machine.settings.network ?? formerNetwork).podRouting !== 'direct') return machine;
+
   const withContainerd: Machine = { ...machine, runtime: `unix://${containerdSocket}` };
   if (before !== undefined) return before.runtime === withContainerd.runtime ? withContainerd : machine;
+
   const expectsAddOn = true;
   const lacksOnlyPlugins = (await choose()) === 'builtin' && (await choose(undefined, expectsAddOn)) === 'cri';
   if (!lacksOnlyPlugins) return machine;
+
   warn(
     '[runtime] containerd has no CNI plugins; using it anyway, because a cluster with direct pod routing may have a network add-on that installs them. ' +
       'If yours has none, install the plugins, or pass --cri-socket builtin:// to "init" or "join"',

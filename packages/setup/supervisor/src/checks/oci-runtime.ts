@@ -40,7 +40,8 @@ export async function ensureOciRuntime(saved: SavedCluster | undefined, report: 
   const runtime = (await detectNodeSetup(saved, report))?.runtime;
   if (runtime !== 'builtin' && runtime !== 'cri') return;
 
-  const warning = await runcWarning(runtime === 'cri' ? containerdsRunc() : await findOrDownload(imageDir, report));
+  const path = runtime === 'cri' ? containerdsRunc() : await findOrDownload(imageDir, report);
+  const warning = await runcWarning(path);
   if (warning !== undefined) report(`${warning.message}: ${warning.cause}. To fix it, ${warning.fix}`);
 }
 

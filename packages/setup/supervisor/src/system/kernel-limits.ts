@@ -15,7 +15,7 @@ export interface KernelLimit {
   readonly max?: number;
 }
 
-/** The clause of a `ProcessProblem`, which `@flotilla/why` parses. It omits the use, so that it changes only with the limit. */
+/** The clause of a `ProcessProblem`, which `@flotilla/why` parses. It omits the usage, so that it changes only with the limit. */
 export function limitClause({ name, owner, max }: KernelLimit): string {
   return `the limit ${name}${max ? ` (${max})` : ''}${owner ? ` of ${owner}` : ''} is reached or nearly reached`;
 }
@@ -69,8 +69,10 @@ export async function tryUserLimits(signal?: AbortSignal): Promise<readonly Kern
   const script = "try { require('node:fs').watch(process.execPath).close() } catch ({ code }) { console.log(code) }";
   const options = { signal, timeout: kernelLimitChecks.trialTimeoutMs, killSignal: 'SIGKILL' } as const;
   try {
-    const kind = inotifyLimits[(await promisify(execFile)(process.execPath, ['--eval', script], options)).stdout.trim()];
+    const { stdout } = await promisify(execFile)(process.execPath, ['--eval', script], options);
+    const kind = inotifyLimits[stdout.trim()];
     if (kind === undefined) return [];
+
     // A user namespace can have a lower limit than its host.
     const limitOf = (name: string) => ({ name, max: readSysctl(name) });
     const [host, own] = [limitOf(`fs.inotify.max_user_${kind}`), limitOf(`user.max_inotify_${kind}`)];

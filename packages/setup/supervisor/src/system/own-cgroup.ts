@@ -14,14 +14,12 @@ const timeoutMs = 2_000;
  */
 export function ownCgroup(): readonly string[] {
   const session = process.env['XDG_RUNTIME_DIR'];
-  if (
-    isRoot() ||
-    session === undefined ||
-    !existsSync(join(session, 'systemd')) ||
-    !existsSync('/sys/fs/cgroup/cgroup.controllers')
-  )
-    return [];
-  return spawnSync(scope[0], [...scope.slice(1), 'true'], { stdio: 'ignore', timeout: timeoutMs }).status === 0 ? scope : [];
+  if (isRoot() || session === undefined || !existsSync(join(session, 'systemd'))) return [];
+  const hasCgroupV2 = existsSync('/sys/fs/cgroup/cgroup.controllers');
+  if (!hasCgroupV2) return [];
+
+  const trial = spawnSync(scope[0], [...scope.slice(1), 'true'], { stdio: 'ignore', timeout: timeoutMs });
+  return trial.status === 0 ? scope : [];
 }
 
 /**

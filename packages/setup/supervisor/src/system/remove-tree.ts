@@ -11,14 +11,16 @@ import { needsUserNamespace, runInUserNamespace } from './run-in-user-namespace.
  */
 export async function removeTree(folder: string): Promise<void> {
   if (!pathExists(dirname(folder))) return;
+
   // The mount table lists real paths. The last component stays as it is, because a symbolic link there is deleted, not followed.
   const path = join(realpathSync(dirname(folder)), basename(folder));
   // Imported lazily, because supervisors rarely need it.
   const runtimes = await import('@flotilla/runtimes');
   const mounted = foreignMountBelow(path, await runtimes.readMounts());
   if (mounted !== undefined) throw new ConfigError(`${mounted} is still mounted; unmount it before ${folder} is deleted`);
-  // Not `rm --one-file-system`: Rust coreutils 0.0.30 accepts that flag and ignores it.
-  // Neither stops at a bind mount of the same file system; only the check above protects its data.
+
+  // Use `find -xdev`, because Rust coreutils 0.0.30 accepts `rm --one-file-system` and ignores the flag.
+  // Neither command stops at a bind mount of the same file system; only the check above protects its data.
   if (needsUserNamespace() && pathExists(folder)) await runInUserNamespace(['find', path, '-xdev', '-delete']);
   // Unlike `fs.rm`, this deletes paths beyond PATH_MAX.
   await runtimes.removeTree(folder);

@@ -14,13 +14,16 @@ interface Rule {
 
 function inputRules({ ports, sources, pods, workstation }: RequiredTraffic): readonly Rule[] {
   const from = (scope: Port['from']) => ports.filter((port) => port.from === scope);
-  return [
+  const rules: Rule[] = [
     { ports: from('machines'), sources },
     { ports: from('tunnel'), device: wireguard.device },
     { ports: from('anywhere') },
     { ports: ports.filter((port) => port.servesPods), sources: pods?.cidrs.slice(0, 1) ?? [] },
-    ...(workstation === undefined ? [] : [{ ports: [workstation.port], sources: [workstation.address] }]),
-  ].filter((rule: Rule) => rule.ports.length > 0 && rule.sources?.length !== 0);
+  ];
+  if (workstation !== undefined) rules.push({ ports: [workstation.port], sources: [workstation.address] });
+
+  // An empty list of sources admits no traffic, unlike a missing one.
+  return rules.filter((rule) => rule.ports.length > 0 && rule.sources?.length !== 0);
 }
 
 function forEachSource(sources: readonly string[], commands: (source: string) => readonly string[]): readonly string[] {

@@ -41,9 +41,12 @@ export async function inspectFirewall(needs: RequiredTraffic, hasProxy = false, 
   const managed = firewalls.filter(({ isManaged }) => isManaged);
   const numbersOf = (list: readonly BlockedTraffic[]) => list.flatMap(({ ports }) => ports.map(({ port }) => port));
   const causes = firewalls.flatMap(({ firewall, ports, forwarding }) => {
-    const traffic = [...(ports.length > 0 ? [portsText(ports)] : []), ...(forwarding ? ['pod traffic'] : [])];
+    const traffic: string[] = [];
+    if (ports.length > 0) traffic.push(portsText(ports));
+    if (forwarding) traffic.push('pod traffic');
     return traffic.length === 0 ? [] : `${firewall} blocks ${traffic.join(' and ')}`;
   });
+
   return {
     cause: causes.length === 0 ? undefined : causes.join('; '),
     fix: firewalls.length === 0 ? undefined : fixOf(firewalls, needs),
@@ -62,18 +65,17 @@ async function readFirewalls(needs: RequiredTraffic, hasProxy: boolean, read: Re
     const listing = await read(['nft', '--terse', '--stateless', 'list', 'table', family, name]);
     // Skip the INPUT and FORWARD chains of the `ip filter` table if the iptables check has already covered them.
     const isIptables = `${family} ${name}` === 'ip filter' && iptables.includes('-P INPUT');
-    all.push(
-      blockedByNftables(`${family} ${name}`, isIptables ? listing.replace(/\tchain (?:INPUT|FORWARD) /g, '') : listing, needs),
-    );
+    const unchecked = isIptables ? listing.replace(/\tchain (?:INPUT|FORWARD) /g, '') : listing;
+    all.push(blockedByNftables(`${family} ${name}`, unchecked, needs));
   }
   return all.filter(({ commands }) => commands.length > 0);
 }
 
 function fixOf(firewalls: readonly BlockedTraffic[], { ports, sourcesNote }: RequiredTraffic): string {
-  const notes = [
-    ...(sourcesNote !== undefined && ports.some((port) => port.from === 'machines') ? [sourcesNote] : []),
-    ...(firewalls.every(({ isManaged }) => isManaged) ? [] : ['add the same to your saved rules']),
-  ];
+  const notes: string[] = [];
+  if (sourcesNote !== undefined && ports.some((port) => port.from === 'machines')) notes.push(sourcesNote);
+  if (firewalls.some(({ isManaged }) => !isManaged)) notes.push('add the same to your saved rules');
+
   // The command is pasted into the user's own shell, which is not root's if this process runs under sudo.
   const sudo = isRoot() && process.env['SUDO_USER'] === undefined ? '' : 'sudo ';
   const command = `${sudo}sh -ec '${firewalls.flatMap(({ commands }) => commands).join('; ')}'`;

@@ -10,12 +10,14 @@ export function blockedByIptables(listing: string, needs: RequiredTraffic, hasPr
   const podCidr = needs.pods?.cidrs[0];
   const lines = listing.replace(/ -m comment --comment (?:"[^"]*"|\S+)/g, '').split('\n');
   const drops = (hook: string) => lines.some((line) => new RegExp(`^(?:-P ${hook}|-A ${hook} -j) (?:DROP|REJECT)`).test(line));
+
   const input = rulesFrom('INPUT', lines);
   const ports = drops('INPUT')
     ? needs.ports.filter((port) => !port.isOptional && !input.some((rule) => accepts(rule, port, needs)))
     : [];
   const forwarding =
     hasProxy && podCidr !== undefined && drops('FORWARD') && !rulesFrom('FORWARD', lines).includes(`-s ${podCidr} -j ACCEPT`);
+
   const isUfw = input.includes('-j ufw-user-input');
   const commands = isUfw ? ufwCommands(needs) : iptablesCommands(needs);
   return {

@@ -16,14 +16,14 @@ export function blockedByNftables(table: string, listing: string, needs: Require
     ]),
   );
 
-  const dropping = (hook: string) =>
+  const droppingChain = (hook: string) =>
     [...chains].find(
       ([, rules]) =>
         rules.some((rule) => rule.startsWith(`type filter hook ${hook} `)) &&
         rules.some((rule) => /policy drop;|^(?:counter )?(?:drop|reject)/.test(rule)),
     )?.[0];
-  const input = dropping('input');
-  const forward = dropping('forward');
+  const input = droppingChain('input');
+  const forward = droppingChain('forward');
   const inputRules = rulesFrom(input, chains);
   const forwardRules = rulesFrom(forward, chains);
 
@@ -63,15 +63,17 @@ function rulesFrom(chain: string | undefined, chains: ReadonlyMap<string, readon
 }
 
 function accepts(rule: string, { protocol, port, from }: Port, { pods }: RequiredTraffic): boolean {
-  if (
-    !acceptVerdict.test(rule) ||
-    (pods !== undefined && [...pods.cidrs, pods.serviceCidr].some((cidr) => rule.includes(cidr))) ||
-    (from !== 'tunnel' && rule.includes(`iifname "${wireguard.device}"`)) ||
-    /"(?:lo|docker\d|br-\w+|virbr\d)"/.test(rule)
-  )
-    return false;
+  if (!acceptVerdict.test(rule)) return false;
+
+  // These rules do not open the port to other machines.
+  const isForClusterCidr = pods !== undefined && [...pods.cidrs, pods.serviceCidr].some((cidr) => rule.includes(cidr));
+  const isForTunnel = rule.includes(`iifname "${wireguard.device}"`);
+  const isForLocalInterface = /"(?:lo|docker\d|br-\w+|virbr\d)"/.test(rule);
+  if (isForClusterCidr || (isForTunnel && from !== 'tunnel') || isForLocalInterface) return false;
+
   const [, kind, list] = /\b(tcp|udp|th) dport (\{[^}]*\}|\S+)/.exec(rule) ?? [];
   if (list !== undefined) return (kind === 'th' || kind === protocol) && listsPort(list.replace(/[{}]/g, ''), port);
+
   // firewalld writes these conditions for a rule that allows a whole protocol.
   const remainder = rule
     .replace(`meta l4proto ${protocol} `, '')

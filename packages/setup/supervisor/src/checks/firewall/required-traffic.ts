@@ -40,11 +40,13 @@ export function requiredPortsOf(machine: Machine): readonly Port[] {
   const hasVip = controlPlane && settings.virtualIp !== undefined;
   const hasWireguard = settings.wireguard?.enabled === true;
   const { dnsPort } = settings.network ?? formerNetwork;
+
   const tcp = (numbers: readonly number[], use: Omit<Port, 'protocol' | 'port'>) =>
     [...new Set(numbers)].map((port): Port => ({ protocol: 'tcp', port, ...use }));
   const internal = { from: hasWireguard ? 'tunnel' : 'machines', servesPods: true } as const;
   const apiPorts = [bindPort, ...(hasVip ? [splitEndpoint(settings.controlPlaneEndpoint).port] : [])];
   const gatewayRange = { port: 13_616, last: 16_383, isOptional: true, ...internal };
+
   const ports: Port[] = [];
   if (controlPlane && hasStoreMember(machine)) ports.push(storePorts.client, storePorts.peer);
   if (controlPlane) ports.push(...tcp(apiPorts, { from: 'machines', servesPods: true }), ...tcp([4443], internal));
@@ -121,7 +123,7 @@ export interface BlockedTraffic {
   readonly forwarding: boolean;
   /** True if the administrator's own rules may forward pod traffic, although the expected rules are missing. */
   readonly mayForward?: boolean;
-  /** They allow all required traffic. There are none if the firewall accepts by default. */
+  /** The commands that allow all required traffic. There are none if the firewall accepts by default. */
   readonly commands: readonly string[];
   /** True for ufw and firewalld, which save their rules, and whose rules have a known form. */
   readonly isManaged: boolean;
