@@ -78,6 +78,7 @@ export class ComposeHost {
   prepare(isNew = false): void {
     const { state, cluster, print } = this.#options;
     mkdirSync(dirname(healthFile), { recursive: true });
+
     const others = addonHosts(cluster, 'dns').filter((host) => host !== this.#host && host.spare !== true);
     const nameServers = [this.#host, ...others.slice(0, 1)].map(({ address }) => address);
     const gateway = this.#host.address.replace(/\d+$/, '1');
@@ -93,6 +94,7 @@ export class ComposeHost {
     const tls = supervisorTls(state.pki, certificateNames.supervisor(name), log);
     const server = await serveRemoteControl({ host: this.#host.address, port: remoteControlPort }, tls, api);
     signal.addEventListener('abort', () => server.close());
+
     this.#reportHealth(api.supervisor, signal).catch((err: unknown) => {
       rmSync(healthFile, { force: true });
       if (!signal.aborted) log.error({ err }, "failed to report the host's health; restart its container");
@@ -109,8 +111,10 @@ export class ComposeHost {
     const loadbalancer = defined(hostProcesses(cluster, loadbalancerHost, state)[0], 'the load balancer has a process');
     const prober = new Prober(state.pki, log);
     const deadlineMs = systemClock.monotonicMs() + stageTimeoutMs;
-    while (!signal.aborted && systemClock.monotonicMs() < deadlineMs && !(await prober.healthy(loadbalancer)))
+    while (!signal.aborted && systemClock.monotonicMs() < deadlineMs) {
+      if (await prober.healthy(loadbalancer)) break;
       await sleep(systemClock, apiProbeIntervalMs);
+    }
     await prober.close();
   }
 
@@ -121,6 +125,7 @@ export class ComposeHost {
       await sleep(systemClock, hostProbeIntervalsMs[reporter.hasStarted ? 'running' : 'starting'], signal);
       // Probes take CPU time from processes that are starting, and the supervisor already waits for each stage.
       if (!supervisor.hasStarted && process.uptime() * 1_000 < stageTimeoutMs) continue;
+
       const processes = await supervisor.health();
       signal.throwIfAborted();
       for (const line of reporter.update(processes, process.uptime() * 1_000)) print(line);

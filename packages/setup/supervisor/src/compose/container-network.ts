@@ -15,10 +15,13 @@ export function containerNetwork({ name, address }: Host): NetworkFaults {
     separable: name === loadbalancerHost ? [] : [name],
     async connect(_, connected) {
       const partition = connected ? [] : [partitionRules(interfaceOf(address))];
+      // Deleting a missing table fails, so add it first.
       await run('nft', [[`add ${table}`, `delete ${table}`, ...partition].join('\n')]);
     },
     async slowDown(_, slow) {
-      await run('tc', ['qdisc', slow ? 'replace' : 'del', 'dev', interfaceOf(address), 'root', ...(slow ? slowLinkQdisc : [])]);
+      const device = interfaceOf(address);
+      if (slow) await run('tc', ['qdisc', 'replace', 'dev', device, 'root', ...slowLinkQdisc]);
+      else await run('tc', ['qdisc', 'del', 'dev', device, 'root']);
     },
   };
 }

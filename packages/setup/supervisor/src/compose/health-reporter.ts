@@ -33,6 +33,7 @@ export class HealthReporter {
     for (const { name, healthy, restarts } of processes) {
       if (restarts > (this.#restarts.get(name) ?? 0)) lines.push(this.#describe(name, 'exited and was restarted'));
       this.#restarts.set(name, restarts);
+
       const failures = this.#failures.get(name) ?? 0;
       if (healthy) {
         this.#failures.delete(name);
@@ -42,6 +43,7 @@ export class HealthReporter {
         if (failures + 1 === failureThreshold) lines.push(this.#describe(name, 'is unhealthy'));
       }
     }
+
     if (!this.#hasStarted && processes.every(({ healthy }) => healthy)) {
       this.#hasStarted = true;
       lines.push(`Started in ${Math.round(uptimeMs / 1_000)} s`);

@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
 
 /**
- * The LimitNOFILE of a machine's service. Some engines pass on a billion, and programs that allocate memory for each possible
- * file, such as HAProxy, die of that.
+ * The LimitNOFILE of a machine's service. Some container engines pass on a limit of a billion, which crashes programs that
+ * allocate memory for each possible file, such as HAProxy.
  */
 const openFilesMax = 1_048_576;
 

@@ -30,7 +30,7 @@ export function prepareNode({ state, isNew, nameServers, gateway, warn }: NodePr
       writeFileSync(state.resolvConf, podResolvConf(readFileSync('/etc/resolv.conf', 'utf8'), nameServers)),
     'write the address of host.flotilla.internal': () => {
       writeFileSync(state.machineAddress, gateway);
-      // Where the engine runs in a virtual machine, it has this name for the real one. Elsewhere the lookup fails.
+      // An engine that runs in a virtual machine resolves this name to the real machine. Elsewhere the lookup fails.
       lookup('host.docker.internal', { family: 4 })
         .then(({ address }) => writeFileSync(state.machineAddress, address))
         .catch(() => {});

@@ -15,7 +15,7 @@ export interface ControlApiOptions {
   readonly log: Logger;
   /** The other hosts' supervisors. If set, the listing and fault injection routes cover those hosts too. */
   readonly peers?: Peers | undefined;
-  /** For a supervisor without an add-on manager, which watches for the settings of alerts. */
+  /** Starts the alerts process. An add-on manager watches the settings of alerts, so only a supervisor without one needs this. */
   readonly startAlerts?: () => void;
 }
 
@@ -55,6 +55,7 @@ export async function createControlApi(options: ControlApiOptions): Promise<Fast
   app.get('/checks', async () => ({ checks: await concat(checks(), peers?.checks()) }));
   app.get('/problems', async () => ({ problems: await concat(supervisor.problems(), peers?.problems()) }));
   app.get('/hosts', async () => ({ hosts: await concat(supervisor.lab.hosts, peers?.hosts()) }));
+
   app.post('/undo', () => Promise.all([supervisor.lab.undo(), peers?.undo()]).then(empty));
   app.post('/reload', () => supervisor.reload().then(empty));
   app.post('/alerts', async () => {
@@ -62,6 +63,7 @@ export async function createControlApi(options: ControlApiOptions): Promise<Fast
     return {};
   });
   app.post('/terminate-pods', () => supervisor.terminatePods().then(empty));
+
   app.post<ActionRoute<HostFault>>('/hosts/:name/:action', { schema: actionSchema(hostFaults) }, async ({ params }) => {
     if (await peers?.forward('hosts', params.name, params.action)) return {};
     return supervisor.lab.breakHost(params.name, params.action).then(empty);
@@ -74,17 +76,30 @@ export async function createControlApi(options: ControlApiOptions): Promise<Fast
       async preHandler({ params: { name, action }, validationError }, reply) {
         if (await peers?.forward('processes', name, action)) return reply.send({});
         if (supervisor.find(name) === undefined) return reply.code(404).send({ message: `no process is called "${name}"` });
-        return validationError && reply.code(404).send({ message: `unknown action "${action}"` });
+        if (validationError) return reply.code(404).send({ message: `unknown action "${action}"` });
+        return undefined;
       },
     },
     async ({ params: { name, action } }) => {
       const managed = defined(supervisor.find(name), 'preHandler found the process');
-      if (action === 'stop' || action === 'restart') await managed.stop();
-      if (action === 'start' || action === 'restart') managed.start();
-      else if (action !== 'stop') supervisor.lab.breakProcess(managed, action);
+      switch (action) {
+        case 'start':
+          managed.start();
+          break;
+        case 'stop':
+          await managed.stop();
+          break;
+        case 'restart':
+          await managed.stop();
+          managed.start();
+          break;
+        default:
+          supervisor.lab.breakProcess(managed, action);
+      }
       return {};
     },
   );
+
   await app.ready();
   return app;
 }

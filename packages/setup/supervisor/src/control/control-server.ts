@@ -35,7 +35,10 @@ export function controlListener(options: ControlApiOptions): RequestListener {
   };
 }
 
-/** @throws Error if that is unknown. Deleting the socket of a running supervisor would let a second one start beside it. */
+/**
+ * Whether a process listens on the socket.
+ * @throws Error if that cannot be determined: deleting the socket of a running supervisor would let a second one start beside it
+ */
 function hasListener(socketPath: string): Promise<boolean> {
   return new Promise((resolve, reject) => {
     const socket = connect(socketPath);

@@ -25,7 +25,7 @@ export function processMilestones(processes: readonly ProcessStatus[]): readonly
 }
 
 /**
- * Says why waiting for the processes is of no use.
+ * Returns the reason to stop waiting for the processes, or undefined if they may still start.
  * @param restartsMax a process that has crashed this often will not recover
  */
 export function startupFailure(state: StateDir, processes: readonly ProcessStatus[], restartsMax: number): string | undefined {
@@ -34,11 +34,11 @@ export function startupFailure(state: StateDir, processes: readonly ProcessStatu
 
   // A restore also fails for as long as the store is starting.
   if (processes.some(({ component, healthy }) => component === 'store' && !healthy)) return undefined;
+
   const { task, error, failures = 0 } = processes.find(({ restore }) => restore !== undefined)?.restore ?? {};
-  // The review of a snapshot begins while "flotilla restore" is still waiting for the other members.
-  return task === 'import-store' && error !== undefined && failures >= restoreFailuresMax
-    ? `the restore failed: ${error}`
-    : undefined;
+  // Only the import counts, because the review of a snapshot begins while "flotilla restore" still waits for the other members.
+  if (task !== 'import-store' || error === undefined || failures < restoreFailuresMax) return undefined;
+  return `the restore failed: ${error}`;
 }
 
 /** @returns 0 if the process is gone, or the kernel keeps no scheduler statistics */
@@ -59,10 +59,12 @@ function runQueueSeconds(pid: number): number {
 export function processCause(state: StateDir, processes: readonly ProcessStatus[]): string | undefined {
   const [worst] = processes.filter(({ healthy }) => !healthy).sort((a, b) => b.restarts - a.restarts);
   if (worst === undefined) return undefined;
+
   const { name, restarts, paused, restore } = worst;
   if (restore?.error !== undefined) return `the restore failed: ${restore.error}`;
   if (restore !== undefined) return `${name} waits for the restore`;
   if (paused) return `${name} is paused`;
+
   const problem = lastProblem(state, name);
   const condition = restarts > 0 ? `keeps exiting (${restarts} restarts)` : 'is not healthy';
   return problem === undefined ? `${name} ${condition}, and has logged no error` : `${name} ${condition}: ${problem}`;

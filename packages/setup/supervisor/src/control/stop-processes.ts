@@ -28,7 +28,8 @@ export async function stopProcesses(state: StateDir): Promise<boolean> {
       await sleep(systemClock, pollMs);
     }
   }
+
   // Stop orphaned processes too, because a supervisor that was killed leaves its processes and pods running.
-  const left = pathExists(state.pids) ? await stopOrphanedProcesses(state.pids, systemClock) : 0;
-  return supervisor !== undefined || left > 0;
+  const orphanCount = pathExists(state.pids) ? await stopOrphanedProcesses(state.pids, systemClock) : 0;
+  return supervisor !== undefined || orphanCount > 0;
 }

@@ -14,6 +14,7 @@ const connectTimeoutMs = 5_000;
 export async function relayToCollector(socketPath: string, endpoint: string, clock: Clock): Promise<() => Promise<void>> {
   const url = new URL(`tcp://${endpoint}`);
   const target = { host: urlHost(url), port: Number(url.port) };
+
   const clients = new Set<Socket>();
   const server = createServer({ allowHalfOpen: true }, (client) => {
     clients.add(client);
@@ -24,11 +25,13 @@ export async function relayToCollector(socketPath: string, endpoint: string, clo
       () => client.destroy(), // the span exporter retries
     );
   });
+
   await rm(socketPath, { force: true }); // a killed supervisor may have left its socket file
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject);
     server.listen(socketPath, resolve);
   });
+
   return () =>
     new Promise((resolve) => {
       server.close(() => resolve());

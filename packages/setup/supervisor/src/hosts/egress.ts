@@ -91,9 +91,11 @@ export class InternetEgress {
    */
   static async problem(): Promise<Problem | undefined> {
     if (!InternetEgress.available) return { cause: `${program} is not installed`, fix: installCommand([program]) };
+
     const [unshare, ...args] = inNetworkNamespace('sh', '-c', 'echo && exec cat');
     const namespace = spawn(unshare, args, { stdio: ['pipe', 'pipe', 'ignore'] });
     await Promise.race([once(namespace.stdout, 'data'), once(namespace, 'exit')]);
+
     // slirp4netns and the process that holds the network namespace both exit when their standard input
     // closes, even if this process is killed.
     const trial = spawn(program, ['--exit-fd=0', '--ready-fd=3', ...argsFor(namespace.pid ?? 0)], {
@@ -110,6 +112,7 @@ export class InternetEgress {
       trial.kill();
     });
     await once(trial, 'close').finally(() => namespace.kill());
+
     if (ready) return undefined;
     return {
       cause: `${program}: ${errors.trim().split('\n')[0]}`,
@@ -121,6 +124,7 @@ export class InternetEgress {
   connect(holder: ProcessIdentity): void {
     this.end();
     if (!InternetEgress.available) return;
+
     const child = spawn(program, argsFor(holder.pid), { stdio: ['ignore', 'ignore', 'pipe'] });
     this.#child = child;
     let problem = '';
@@ -135,6 +139,7 @@ export class InternetEgress {
       rmSync(this.#pidFile, { force: true });
       this.#log.warn({ code, problem: problem.trim() }, 'the egress helper exited; pods cannot reach external networks');
     });
+
     const identity = child.pid === undefined ? undefined : identify(child.pid);
     if (identity !== undefined) writePidFile(this.#pidFile, identity, { clock: systemClock, log: this.#log });
   }

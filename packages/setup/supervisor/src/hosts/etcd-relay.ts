@@ -39,6 +39,7 @@ export class EtcdRelay {
   constructor(endpoints: readonly string[], clock: Clock) {
     const urls = [...new Set(endpoints)].map((endpoint) => new URL(endpoint));
     const hosts = urls.map(urlHost);
+    // A host name other than localhost gets its own loopback address, which `open` adds to the hosts' /etc/hosts.
     const insideAddress = (host: string) => {
       if (isIP(host) !== 0) return host;
       return host === 'localhost' ? '127.0.0.1' : `127.255.0.${hosts.indexOf(host) + 1}`;
@@ -67,10 +68,12 @@ export class EtcdRelay {
       // one mount is enough, because all hosts share a mount namespace
       await hosts.run(controlPlanes[0] ?? '', ['mount', '--bind', hostsFile, '/etc/hosts']);
     }
+
     const pairs = controlPlanes.flatMap((host) => this.#targets.map((target) => ({ host, target })));
     await Promise.all(
       pairs.map(async ({ host, target }) => {
-        if (!/^(127\.|::1$)/.test(target.inside)) await hosts.run(host, ['ip', 'address', 'replace', target.inside, 'dev', 'lo']);
+        const isLoopback = /^(127\.|::1$)/.test(target.inside);
+        if (!isLoopback) await hosts.run(host, ['ip', 'address', 'replace', target.inside, 'dev', 'lo']);
         const server = await listenInside(hosts.enter(host), target);
         this.#servers.push(server.on('connection', (client) => this.#relay(client, target)));
       }),

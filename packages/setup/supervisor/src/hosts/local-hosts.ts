@@ -20,14 +20,14 @@ interface Parts {
   /** A setup hook that runs each time the hosts' Linux namespaces have been created. */
   readonly prepare: () => Promise<void>;
   /** Functions that close the egress proxy and relays, and stop following the machine's resolver settings. */
-  readonly egressRelays: readonly (() => unknown)[];
+  readonly cleanups: readonly (() => unknown)[];
 }
 
 /** Manages the Linux namespaces that act as a local cluster's hosts, and their egress, while the supervisor runs. */
 export class NamespaceHosts implements HostAccess {
   readonly #namespaces: Namespaces;
   readonly #networks: HostNetworks;
-  readonly #egressRelays: Parts['egressRelays'];
+  readonly #cleanups: Parts['cleanups'];
   readonly #prepare: Parts['prepare'];
   readonly #bridge: string;
   readonly #clock: Clock;
@@ -38,7 +38,7 @@ export class NamespaceHosts implements HostAccess {
     this.#namespaces = parts.namespaces;
     this.#networks = parts.networks;
     this.#internet = parts.internet;
-    this.#egressRelays = parts.egressRelays;
+    this.#cleanups = parts.cleanups;
     this.#prepare = parts.prepare;
     this.#bridge = bridge;
     this.#clock = clock;
@@ -54,20 +54,23 @@ export class NamespaceHosts implements HostAccess {
     const namespaces = new Namespaces(state.hosts);
     await namespaces.end(clock);
     rmSync(state.wayOut, { force: true }); // a killed supervisor may have left the egress proxy's socket file
+
     const networks = hostNetworks(allHosts(cluster), bridge.address, isDualStack(cluster));
     const internet = new InternetEgress(join(state.pids, 'internet.pid'), log);
-    const egressRelays: (() => unknown)[] = [await serveConnect(state.wayOut), followMachineAddress(state.machineAddress, log)];
-    if (InternetEgress.available) egressRelays.push(followResolvConf(state.resolvConf, log));
+    const cleanups: (() => unknown)[] = [await serveConnect(state.wayOut), followMachineAddress(state.machineAddress, log)];
+    if (InternetEgress.available) cleanups.push(followResolvConf(state.resolvConf, log));
     else writeFileSync(state.resolvConf, '');
     const { tracingEndpoint } = cluster;
-    if (tracingEndpoint !== undefined) egressRelays.push(await relayToCollector(state.collectorSocket, tracingEndpoint, clock));
+    if (tracingEndpoint !== undefined) cleanups.push(await relayToCollector(state.collectorSocket, tracingEndpoint, clock));
+
     const relay = cluster.externalStore && new EtcdRelay(cluster.externalStore.endpoints, clock);
     const enter = (host: string) => namespaces.enter(host);
-    const run = (host: string, command: readonly string[]) => runWords([...enter(host), ...command]);
+    const run = (host: string, command: readonly string[]) => runCommand([...enter(host), ...command]);
     const controlPlanes = cluster.controlPlanes.map(({ name }) => name);
     const prepare = async () => relay?.open({ enter, run }, controlPlanes, join(state.hosts, 'etc-hosts'));
-    egressRelays.push(async () => relay?.close());
-    return new NamespaceHosts({ namespaces, networks, internet, egressRelays, prepare }, bridge.name, clock);
+    cleanups.push(async () => relay?.close());
+
+    return new NamespaceHosts({ namespaces, networks, internet, cleanups, prepare }, bridge.name, clock);
   }
 
   /** The hosts that can be partitioned: all but the load balancer, which every client needs. */
@@ -82,19 +85,16 @@ export class NamespaceHosts implements HostAccess {
 
   /** Adds or removes rate limiting on both ends of the host's veth pair. */
   async slowDown(host: string, slow: boolean): Promise<void> {
-    for (const [where, device] of [
-      [this.#bridge, host],
-      [host, 'eth0'],
-    ] as const)
-      await this.#run(where, [
-        'tc',
-        'qdisc',
-        ...(slow ? ['replace', 'dev', device, 'root', ...slowLinkQdisc] : ['del', 'dev', device, 'root']),
-      ]);
+    const commandFor = (device: string) => {
+      if (slow) return ['tc', 'qdisc', 'replace', 'dev', device, 'root', ...slowLinkQdisc];
+      return ['tc', 'qdisc', 'del', 'dev', device, 'root'];
+    };
+    await this.#run(this.#bridge, commandFor(host));
+    await this.#run(host, commandFor('eth0'));
   }
 
   async #run(where: string, command: readonly string[]): Promise<void> {
-    await runWords([...(await this.enter(where)), ...command]);
+    await runCommand([...(await this.enter(where)), ...command]);
   }
 
   async enter(host: string): Promise<readonly string[]> {
@@ -122,10 +122,10 @@ export class NamespaceHosts implements HostAccess {
   async end(): Promise<void> {
     this.#internet.end();
     await this.#namespaces.end(this.#clock);
-    await Promise.all(this.#egressRelays.map((end) => end()));
+    await Promise.all(this.#cleanups.map((end) => end()));
   }
 }
 
-async function runWords([program = '', ...words]: readonly string[]): Promise<void> {
-  await promisify(execFile)(program, words);
+async function runCommand([program = '', ...args]: readonly string[]): Promise<void> {
+  await promisify(execFile)(program, args);
 }
