@@ -54,6 +54,7 @@ export class FaultLab {
       managed.signal('SIGKILL');
       return;
     }
+
     this.#slowProcesses.get(managed)?.end();
     this.#slowProcesses.delete(managed);
     if (fault === 'slow') this.#slowProcesses.set(managed, new SlowProcess(managed, this.#clock));
@@ -69,11 +70,21 @@ export class FaultLab {
     const separable = this.#hosts?.separable ?? [];
     if (!separable.includes(name))
       throw new Error(`no host "${name}" has its own network namespace; available hosts: ${separable.join(', ') || 'none'}`);
-    if (fault !== 'cut') await this.#slowDown(name, fault === 'slow');
-    if (fault === 'slow') return;
-    await this.#hosts?.connect?.(name, fault === 'join');
-    if (fault === 'join') this.#cut.delete(name);
-    else this.#cut.add(name);
+
+    switch (fault) {
+      case 'slow':
+        await this.#slowDown(name, true);
+        break;
+      case 'cut':
+        await this.#hosts?.connect?.(name, false);
+        this.#cut.add(name);
+        break;
+      case 'join':
+        await this.#slowDown(name, false);
+        await this.#hosts?.connect?.(name, true);
+        this.#cut.delete(name);
+        break;
+    }
   }
 
   async #slowDown(name: string, slow: boolean): Promise<void> {

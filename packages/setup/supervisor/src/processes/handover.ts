@@ -38,15 +38,20 @@ export async function stopAllBut(
   clock: Clock,
 ): Promise<void> {
   for (const { name } of kept) if (isRunning(state, name)) renameSync(pidFile(state, name), pidFile(state, name + suffix));
+
   const supervisor = state.loadSupervisor();
-  // A supervisor of any release stops all its processes on SIGTERM.
+  // Use SIGKILL, because on SIGTERM a supervisor of any release stops all its processes, including the kept ones.
   if (supervisor !== undefined) signalProcess(supervisor, 'SIGKILL');
   await preventRestart();
   while (supervisor !== undefined && isAlive(supervisor)) await sleep(clock, stageProbeIntervalMs);
   await Promise.all(kept.map(releaseTraffic));
+
+  // Stop the stages in reverse order. A process that has no saved stage stops in the first round.
   const stageOf = new Map(state.load()?.specs.map(({ name, stage }) => [name, stage]));
-  for (const stage of [...new Set(stageOf.values())].sort((a, b) => b - a))
-    await stopOrphanedProcesses(state.pids, clock, (name) => !isPredecessor(name) && (stageOf.get(name) ?? stage) === stage);
+  for (const stage of [...new Set(stageOf.values())].sort((a, b) => b - a)) {
+    const isInStage = (name: string) => (stageOf.get(name) ?? stage) === stage;
+    await stopOrphanedProcesses(state.pids, clock, (name) => !isPredecessor(name) && isInStage(name));
+  }
 }
 
 export async function stopPredecessor(state: PidDirectory, spec: ProcessSpec, clock: Clock): Promise<void> {
@@ -63,12 +68,14 @@ export async function takeOver(
   { clock, log }: { readonly clock: Clock; readonly log: Logger },
 ): Promise<void> {
   if (!hasPredecessor(state, spec)) return;
+
   const startMs = clock.monotonicMs();
   const error = await holdTraffic(spec);
   if (error !== undefined)
     log.warn({ process: spec.name, error }, 'failed to hold new connections; they fail during the restart');
   await sleep(clock, holdSettleMs);
   await stopPredecessor(state, spec, clock);
+
   const heldMs = () => Math.round(clock.monotonicMs() - startMs);
   const release = async () => {
     while (isWanted() && heldMs() < holdMsMax && !(await isReadyForTraffic(spec))) await sleep(clock, stageProbeIntervalMs);

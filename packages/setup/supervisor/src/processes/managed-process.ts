@@ -87,13 +87,13 @@ export class ManagedProcess {
   }
 
   /** Suspends (SIGSTOP) or resumes (SIGCONT) the process. Does nothing if it is not running. */
-  pause(still: boolean): void {
-    if (still === this.paused) return;
-    const isRunning = this.signal(still ? 'SIGSTOP' : 'SIGCONT');
+  pause(shouldPause: boolean): void {
+    if (shouldPause === this.paused) return;
+    const isRunning = this.signal(shouldPause ? 'SIGSTOP' : 'SIGCONT');
     if (!isRunning) return;
 
-    if (!still) this.#child?.kill('SIGCONT'); // also resume the parent nsenter, which stops itself when its child stops
-    this.#pausedPid = still ? this.pid : undefined;
+    if (!shouldPause) this.#child?.kill('SIGCONT'); // also resume the parent nsenter, which stops itself when its child stops
+    this.#pausedPid = shouldPause ? this.pid : undefined;
   }
 
   /** @returns false when it is not running */
@@ -147,12 +147,13 @@ export class ManagedProcess {
    */
   #begin(): void {
     const { hosts, sandboxes, clock } = this.#deps;
-    const starting = hosts === undefined ? sandboxes && this.#confine(sandboxes) : this.#enter(hosts, clock);
-    if (starting === undefined) {
-      this.#spawnChild();
-      return;
-    }
+    if (hosts !== undefined) this.#trackStart(this.#enter(hosts, clock));
+    else if (sandboxes !== undefined) this.#trackStart(this.#confine(sandboxes));
+    else this.#spawnChild();
+  }
 
+  /** Lets `start` and `requestExit` see an asynchronous start, and retries it if it fails. */
+  #trackStart(starting: Promise<void>): void {
     this.#starting = true;
     this.#started = starting
       .catch((err: unknown) => this.#restartLater(0, { err }))
@@ -173,30 +174,30 @@ export class ManagedProcess {
 
   #spawnChild(sandbox?: Sandbox): void {
     const { pid } = this.#spawn(sandbox?.prefix ?? [], sandbox?.env);
-    if (pid !== undefined) this.#seen(identify(pid));
+    if (pid !== undefined) this.#recordStart(identify(pid));
   }
 
   /** Spawns the process through nsenter, and polls for nsenter's child to get the real PID. */
   async #enter(hosts: HostAccess, clock: Clock): Promise<void> {
-    const entrance = await hosts.enter(this.spec.host);
+    const prefix = await hosts.enter(this.spec.host);
     if (!this.#wanted) return;
 
-    const { pid } = this.#spawn(entrance);
+    const { pid } = this.#spawn(prefix);
     let ended = false;
     void this.#exited.then(() => {
       ended = true;
     });
 
     while (pid !== undefined && !ended && this.#identity === undefined) {
-      this.#seen(childOf(pid));
+      this.#recordStart(childOf(pid));
       if (this.#identity === undefined) await sleep(clock, childPollMs);
     }
   }
 
-  #spawn(entrance: readonly string[], env?: Sandbox['env']): ChildProcess {
+  #spawn(prefix: readonly string[], env?: Sandbox['env']): ChildProcess {
     const { command, logFile, clock, pidFile, extraArgs = [] } = this.#deps;
     const { component, args, opensDoors } = this.spec;
-    const [executable = '', ...leading] = [...entrance, ...withNodeFlags(command, component)];
+    const [executable = '', ...leading] = [...prefix, ...withNodeFlags(command, component)];
     const output = logFile === undefined ? 'inherit' : openSync(logFile, 'a', 0o600);
 
     const startedMs = clock.monotonicMs();
@@ -222,7 +223,7 @@ export class ManagedProcess {
     return child;
   }
 
-  #seen(identity: ProcessIdentity | undefined): void {
+  #recordStart(identity: ProcessIdentity | undefined): void {
     if (identity === undefined) return;
     this.#identity = identity;
     writePidFile(this.#deps.pidFile, identity, this.#deps);

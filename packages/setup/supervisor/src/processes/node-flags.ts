@@ -35,7 +35,7 @@ const busyFlags: Readonly<Record<string, readonly string[]>> = {
   gateway: [exposeGc, '--max-semi-space-size=8', '--heap-growing-percent=200', lateWasmTiering],
 };
 
-/** Node.js documents these. It passes others on to V8, which may drop one in any release, and then does not start. */
+/** The flags that Node.js documents. Any release of V8 may drop one of the others, and Node.js then fails to start. */
 const documentedFlag = /^--(expose-gc|max-semi-space-size)\b/;
 /** The newest Node.js that is known to have all the flags. */
 const testedMajor = 24;

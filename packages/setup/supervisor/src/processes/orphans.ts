@@ -10,12 +10,13 @@ export async function stopOrphanedProcesses(
   clock: Clock,
   isSelected: (name: string) => boolean = () => true,
 ): Promise<number> {
-  const left = readPidFiles(pidFolder, isSelected).filter(isAlive);
-  for (const identity of left) signalProcess(identity, 'SIGTERM');
+  const orphans = readPidFiles(pidFolder, isSelected).filter(isAlive);
+  for (const identity of orphans) signalProcess(identity, 'SIGTERM');
+
   const deadlineMs = clock.monotonicMs() + stopGraceMs;
-  while (left.some(isAlive) && clock.monotonicMs() < deadlineMs) await sleep(clock, stageProbeIntervalMs);
-  for (const identity of left) signalProcess(identity, 'SIGKILL');
-  return left.length;
+  while (orphans.some(isAlive) && clock.monotonicMs() < deadlineMs) await sleep(clock, stageProbeIntervalMs);
+  for (const identity of orphans) signalProcess(identity, 'SIGKILL');
+  return orphans.length;
 }
 
 function readPidFiles(folder: string, isSelected: (name: string) => boolean): ProcessIdentity[] {

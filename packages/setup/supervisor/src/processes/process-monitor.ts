@@ -17,7 +17,7 @@ interface History {
   restarts: number;
   /** When the latest unexpected exits were noticed, oldest first. */
   exitsMs: readonly number[];
-  /** Until then, a process that has not been healthy yet counts as starting. */
+  /** Until then, a process that has not been healthy yet counts as starting. 0 once it has been healthy. */
   startingUntilMs: number;
   failingSinceMs: number | undefined;
   nextProbeMs: number;
@@ -46,12 +46,16 @@ export class ProcessMonitor {
     const history = this.#histories.get(managed);
     if (managed.paused) return 'is paused by "flotilla lab"';
     if (history === undefined) return undefined;
+
     const nowMs = this.#deps.clock.monotonicMs();
     const { exitsMs, failingSinceMs = nowMs, startingUntilMs } = history;
     const hasLasted = nowMs - failingSinceMs >= times.failingMs;
     if (!managed.wanted) return hasLasted ? 'is stopped' : undefined;
+
     const hasJustExited = nowMs - (exitsMs.at(-1) ?? Number.NEGATIVE_INFINITY) < times.stableMs;
-    if ((exitsMs.length >= times.exits && hasJustExited) || (hasLasted && managed.pid === undefined)) return 'keeps exiting';
+    const exitsOften = exitsMs.length >= times.exits && hasJustExited;
+    const staysDown = hasLasted && managed.pid === undefined;
+    if (exitsOften || staysDown) return 'keeps exiting';
     return hasLasted && nowMs >= startingUntilMs ? 'fails its health check' : undefined;
   }
 
@@ -64,7 +68,7 @@ export class ProcessMonitor {
     const { clock, isHealthy, isSleeping } = this.#deps;
     const { pid, restarts } = managed;
     const nowMs = clock.monotonicMs();
-    const history = this.#histories.get(managed) ?? {
+    const history: History = this.#histories.get(managed) ?? {
       pid: undefined,
       restarts,
       exitsMs: [],
@@ -73,14 +77,28 @@ export class ProcessMonitor {
       nextProbeMs: 0,
     };
     this.#histories.set(managed, history);
+
     const newExitsMs = Array.from({ length: restarts - history.restarts }, () => nowMs);
     history.exitsMs = [...history.exitsMs.filter((ms) => nowMs - ms < times.exitsWithinMs), ...newExitsMs];
-    if (pid !== history.pid) Object.assign(history, { startingUntilMs: nowMs + times.startMs, nextProbeMs: 0 });
-    Object.assign(history, { pid, restarts });
-    if (pid !== undefined && nowMs < history.nextProbeMs && isSleeping(pid)) return true;
+    history.restarts = restarts;
+    if (pid !== history.pid) {
+      history.pid = pid;
+      history.startingUntilMs = nowMs + times.startMs;
+      history.nextProbeMs = 0;
+    }
+
+    const canSkipProbe = pid !== undefined && nowMs < history.nextProbeMs && isSleeping(pid);
+    if (canSkipProbe) return true;
+
     const passes = pid !== undefined && (await isHealthy(managed.spec));
-    if (passes) Object.assign(history, { startingUntilMs: 0, failingSinceMs: undefined, nextProbeMs: nowMs + times.idleProbeMs });
-    else Object.assign(history, { failingSinceMs: history.failingSinceMs ?? nowMs, nextProbeMs: 0 });
+    if (passes) {
+      history.startingUntilMs = 0;
+      history.failingSinceMs = undefined;
+      history.nextProbeMs = nowMs + times.idleProbeMs;
+    } else {
+      history.failingSinceMs ??= nowMs;
+      history.nextProbeMs = 0;
+    }
     return passes;
   }
 }

@@ -6,7 +6,10 @@ import type { Cluster, ProcessSpec } from '@flotilla/cluster';
  * store needs `--moved-peers` only to start, and with the node load balancer, the gateway publishes its Service's addresses.
  */
 export function isSameProcess(a: ProcessSpec, b: ProcessSpec, { hasNodeLoadBalancer }: Cluster): boolean {
-  const ignored = ['--moved-peers=', ...(hasNodeLoadBalancer ? ['--publish-addresses='] : [])];
-  const essence = ({ name, args }: ProcessSpec) => [name, ...args.filter((arg) => !ignored.some((flag) => arg.startsWith(flag)))];
-  return a.configuration === b.configuration && isDeepStrictEqual(essence(a), essence(b));
+  const ignoredFlags = ['--moved-peers='];
+  if (hasNodeLoadBalancer) ignoredFlags.push('--publish-addresses=');
+  const isIgnored = (arg: string) => ignoredFlags.some((flag) => arg.startsWith(flag));
+
+  const comparable = ({ name, args }: ProcessSpec) => [name, ...args.filter((arg) => !isIgnored(arg))];
+  return a.configuration === b.configuration && isDeepStrictEqual(comparable(a), comparable(b));
 }

@@ -3,7 +3,7 @@ import type { ManagedProcess } from './managed-process.js';
 
 /** A slow process runs 10 ms of every 100 ms: ten times slower, but its connections survive. */
 const runMs = 10;
-const restMs = 90;
+const pauseMs = 90;
 
 /**
  * Throttles a process by pausing it periodically, until `end` or until it is stopped or restarted.
@@ -18,9 +18,10 @@ export class SlowProcess {
     this.#managed = managed;
     this.#clock = clock;
     this.#pid = managed.pid;
-    this.#turn();
+    this.#toggle();
   }
 
+  /** Whether the process that was throttled still runs, and has not been told to stop. */
   get lasts(): boolean {
     return this.#pid !== undefined && this.#managed.pid === this.#pid && this.#managed.wanted;
   }
@@ -30,10 +31,10 @@ export class SlowProcess {
     this.#managed.pause(false);
   }
 
-  #turn(): void {
+  #toggle(): void {
     if (!this.lasts) return;
-    const rests = !this.#managed.paused;
-    this.#managed.pause(rests);
-    this.#cancel = this.#clock.after(rests ? restMs : runMs, () => this.#turn());
+    const shouldPause = !this.#managed.paused;
+    this.#managed.pause(shouldPause);
+    this.#cancel = this.#clock.after(shouldPause ? pauseMs : runMs, () => this.#toggle());
   }
 }

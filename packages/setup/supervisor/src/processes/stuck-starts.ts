@@ -24,6 +24,7 @@ export class StuckStarts {
     const { pid, spec } = managed;
     const progress = pid === undefined ? undefined : sleepCounts(pid);
     if (progress === undefined) return;
+
     const seen = this.#seen.get(managed);
     const nowMs = this.#clock.monotonicMs();
     if (seen?.progress !== progress) this.#seen.set(managed, { progress, sinceMs: nowMs });
