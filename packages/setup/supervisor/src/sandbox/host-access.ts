@@ -52,7 +52,7 @@ export async function makeCodeReadable(script: string, code: string, top: string
 /**
  * Creates a directory, and makes the user the owner of all that root has put in it, as in a restore.
  * @param stateRoot a directory below this one is never shared with other programs
- * @returns why the user cannot have it. Nothing that the user can do leads to that, since it gets the daemon root.
+ * @returns why the user cannot own it. The daemon then runs as root, so nothing that the user can do may lead to this result.
  */
 export async function createOwnedDirectory(
   { path, flag, isOwn }: OutputDirectory,
@@ -64,9 +64,11 @@ export async function createOwnedDirectory(
   const group = gid === 0 ? id : gid; // another group was set on purpose, such as for a log collector
   const names = readdirSync(path);
   const isReserved = dirname(path) === join(stateRoot, 'data') && flag !== 'audit-log-path';
+
   if (uid !== id) {
     const fix = `give --${flag} a directory of its own that belongs to user ${id}`;
-    const isShared = (mode & 0o1000) !== 0 || !names.every((name) => isOwn(name) || name === 'lost+found');
+    const isSticky = (mode & 0o1000) !== 0;
+    const isShared = isSticky || !names.every((name) => isOwn(name) || name === 'lost+found');
     if (isShared && !isReserved) return { cause: `it writes to ${path}, which holds other files too`, fix };
     try {
       chownSync(path, id, group);
@@ -76,12 +78,16 @@ export async function createOwnedDirectory(
       return { cause: errorMessage(error), fix };
     }
   }
+
   // Unlike a walk by path, chown(1) cannot be led out of the directory by a symlink that replaces a subdirectory meanwhile.
   const chown = (paths: readonly string[]) => promisify(execFile)('chown', ['-hR', `${id}:${group}`, ...paths]);
   const real = realpathSync(path);
-  // On a disk of its own, a directory of the state may have the owner's files too.
-  const isShared = isReserved && isOnOwnDisk(path);
-  const own = isShared ? names.filter(isOwn) : names;
-  if (own.length > 0) await chown(isShared ? own.map((name) => join(real, name)) : [real]);
+  if (isReserved && isOnOwnDisk(path)) {
+    // On its own disk, a data directory may hold the administrator's files too, so change only the daemon's.
+    const ownPaths = names.filter(isOwn).map((name) => join(real, name));
+    if (ownPaths.length > 0) await chown(ownPaths);
+  } else if (names.length > 0) {
+    await chown([real]);
+  }
   return undefined;
 }

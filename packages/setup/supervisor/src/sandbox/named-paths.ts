@@ -48,8 +48,13 @@ export async function namedPaths(args: readonly string[]): Promise<NamedPaths> {
       for (const [field, inner] of Object.entries(value)) await visit(Array.isArray(value) ? key : field, inner, bases);
     }
     if (typeof value !== 'string' || value === '' || value === '-') return;
+
     const output = outputFlags.get(key)?.(resolve(value));
-    if (output !== undefined) return void outputs.set(key, outputs.get(key) ?? { ...output, flag: key });
+    if (output !== undefined) {
+      if (!outputs.has(key)) outputs.set(key, { ...output, flag: key });
+      return;
+    }
+
     for (const path of pathsIn(key, value, bases)) {
       const names = /dir$/i.test(key) && statOf(path)?.isDirectory() ? readdirSync(path) : [''];
       for (const name of names) inputs.add(join(path, name));
@@ -60,7 +65,8 @@ export async function namedPaths(args: readonly string[]): Promise<NamedPaths> {
   };
 
   const flags = args.map((arg) => /^--([^=]+)=(.*)$/s.exec(arg) ?? []);
-  // In order of precedence: the last flag wins, and any flag wins over the `--config` file.
+  // The first visit of an output flag sets its directory, so visit in order of precedence:
+  // the last flag wins, and any flag wins over the `--config` file.
   flags.reverse().sort((a, b) => Number(a[1] === 'config') - Number(b[1] === 'config'));
   for (const [, flag = '', value] of flags) await visit(flag, value, ['.']);
   return { inputs, outputs: [...outputs.values()], plugins };

@@ -54,18 +54,23 @@ export class PrivateRoot {
       rmSync(join(this.path, path), { force: true });
       this.#copies.delete(path);
     }
+
     for (const [path, close] of this.#relays) {
       if (paths.includes(path)) continue;
       close();
       this.#relays.delete(path);
     }
+
     for (const path of paths) {
       if (files.includes(path)) {
         this.#copies.add(path);
         this.addFile(path, readFileSync(path));
-      } else if (!this.#relays.has(path) && statOf(path)?.isSocket()) this.#relays.set(path, this.#relay(path));
-      // The daemon may watch the directory for the file to appear.
-      else if (statOf(dirname(path))?.isDirectory()) this.addDirectory(dirname(path));
+      } else if (!this.#relays.has(path) && statOf(path)?.isSocket()) {
+        this.#relays.set(path, this.#relay(path));
+      } else if (statOf(dirname(path))?.isDirectory()) {
+        // The daemon may watch the directory for the file to appear.
+        this.addDirectory(dirname(path));
+      }
     }
   }
 
@@ -73,7 +78,10 @@ export class PrivateRoot {
     this.mirror([]);
   }
 
-  /** A mounted socket would keep its owner and mode, and would be dead once its server, such as a KMS plugin, restarts. */
+  /**
+   * Relays a socket instead of mounting it. A mounted socket would keep its owner and mode, and would be dead once its server,
+   * such as a KMS plugin, restarts.
+   */
   #relay(path: string): Cancel {
     this.addDirectory(dirname(path));
     const server = createServer({ allowHalfOpen: true }, (client) => {

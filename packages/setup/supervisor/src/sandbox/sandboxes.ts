@@ -21,7 +21,7 @@ export interface Sandbox {
 }
 
 const prefix = ['unshare', '--mount', '--propagation=private', '--', 'setpriv', '--no-new-privs'];
-const code = join(checkoutRoot, 'packages');
+const codeDir = join(checkoutRoot, 'packages');
 
 /**
  * Runs each daemon that needs no root as its own user, in a private root directory with copies of only the files that it is
@@ -43,9 +43,10 @@ export class Sandboxes {
   async open(spec: ProcessSpec): Promise<Sandbox | undefined> {
     const user = daemonUser(spec);
     if (user === undefined) return undefined;
+
     const args = [...flagsOfEnvironment(spec), ...spec.args];
     const named = await namedPaths(args);
-    const shared = [...systemMounts(), code].sort();
+    const shared = [...systemMounts(), codeDir].sort();
     const problem = (await this.#hostProblem(user)) ?? (await this.#grantAccess(user, named, shared));
     if (problem !== undefined) {
       this.#problems.set(spec.name, problem);
@@ -53,11 +54,13 @@ export class Sandboxes {
       return undefined;
     }
     this.#problems.delete(spec.name);
+
     const root = new PrivateRoot(join(this.#state.sockets, 'roots', spec.name), this.#log);
     const mounts = [...shared, ...named.outputs.map(({ path }) => path)].sort();
     for (const path of mounts) root.addMountPoint(path);
     root.addDirectory(process.cwd());
     root.addFile('/etc/passwd', Buffer.from(`flotilla-${spec.component}:x:${user.id}:${user.id}::/:/bin/false\n`));
+
     const plan: SandboxPlan = { ...user, root: root.path, cwd: process.cwd(), mounts };
     const close = this.#keepMirrored(root, named, () => namedPaths(args), mounts);
     return { prefix: [...prefix, '--'], env: sandboxEnvironment(plan), close };
@@ -69,7 +72,10 @@ export class Sandboxes {
     return [...this.#problems].map(([name, problem]) => ({ ...failed, message: `The ${name} runs as root`, ...problem }));
   }
 
-  /** A success is final, so that a later shortage of memory or processes cannot get a daemon root. */
+  /**
+   * Tests whether this host can start a sandbox. A success is cached, so that a later shortage of memory or processes cannot make
+   * a daemon run as root.
+   */
   async #hostProblem({ id }: DaemonUser): Promise<Problem | undefined> {
     if (this.#isSupported) return undefined;
     const { error } = await runTrial([...prefix, `--reuid=${id}`, `--regid=${id}`, '--clear-groups', '/bin/sh', '-c', ':']);
@@ -83,16 +89,19 @@ export class Sandboxes {
     const [plugin] = named.plugins;
     if (plugin !== undefined)
       return { cause: `a kubeconfig runs ${plugin}, which may need any file`, fix: 'use a client certificate or a tokenFile' };
+
     for (const path of [...named.inputs, ...named.outputs.map((output) => dirname(output.path))]) {
       const mount = mountOf(path);
       if (mount !== undefined && !isPublic(path, mount))
         return { cause: `${path} is private, but in the system directory ${mount}`, fix: 'move it to /etc/kubernetes' };
     }
-    let problem = await makeCodeReadable(flotillaCommand[1] ?? '', code, mountOf(code) ?? code);
+
+    let problem = await makeCodeReadable(flotillaCommand[1] ?? '', codeDir, mountOf(codeDir) ?? codeDir);
     for (const output of named.outputs) problem ??= await createOwnedDirectory(output, id, this.#state.root);
     return problem;
   }
 
+  /** Mirrors the daemon's input files into its root, and again whenever one changes, until cancelled. */
   #keepMirrored(root: PrivateRoot, first: NamedPaths, read: () => Promise<NamedPaths>, mounts: readonly string[]): Cancel {
     let watch: FileWatch | undefined;
     let isClosed = false;
@@ -113,6 +122,7 @@ export class Sandboxes {
       watch?.close();
       root.close();
     };
+
     try {
       mirror(first);
     } catch (error) {
