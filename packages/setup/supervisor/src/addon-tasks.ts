@@ -18,19 +18,20 @@ export async function startAddonTasks(
   const start = async (config: SavedCluster) => {
     const ending = new AbortController();
     const manager = await startTasks(state, config, supervisor, log, AbortSignal.any([signal, ending.signal]));
-    return { choice: choiceOf(config), ending, manager };
+    return { settings: startupSettingsOf(config), ending, manager };
   };
   let tasks = await start(saved);
   const alertListeners: (() => void)[] = [];
 
   supervisor.onReload = async (next) => {
-    if (choiceOf(next) === tasks.choice) return;
-    tasks.choice = choiceOf(next);
+    if (startupSettingsOf(next) === tasks.settings) return;
+    tasks.settings = startupSettingsOf(next);
     tasks.ending.abort(new Error("the add-ons' settings have changed"));
     await tasks.manager?.stop();
     tasks = await start(next);
     for (const listener of alertListeners) tasks.manager?.onAlertsSet(listener);
   };
+
   if (tasks.manager === undefined) return undefined;
   return {
     onAlertsSet(listener) {
@@ -44,7 +45,7 @@ export async function startAddonTasks(
 }
 
 /** The settings that the tasks read only when they start. */
-function choiceOf({ cluster: { disabledAddons = [], hasNodeLoadBalancer, hasCloudController } }: SavedCluster): string {
+function startupSettingsOf({ cluster: { disabledAddons = [], hasNodeLoadBalancer, hasCloudController } }: SavedCluster): string {
   return JSON.stringify([disabledAddons, hasNodeLoadBalancer, hasCloudController]);
 }
 
@@ -57,7 +58,9 @@ async function startTasks(
 ): Promise<AddonManager | undefined> {
   const { cluster, specs } = saved;
   const isManager = cluster.dnsAddress !== undefined && specs.some(({ component }) => component === 'apiserver');
-  if (signal.aborted || !(isManager || specs.some(({ placement }) => placement !== undefined))) return undefined;
+  const hasAddons = specs.some(({ placement }) => placement !== undefined);
+  if (signal.aborted || (!isManager && !hasAddons)) return undefined;
+
   const context = { clock: systemClock, random: systemRandom, log };
   try {
     // Imported lazily, because the API client is large.

@@ -28,15 +28,17 @@ export class AlertsTask {
 
   /** Runs until the signal aborts. Never rejects. */
   async run({ state, clock, random, log, signal }: Deps): Promise<void> {
-    // The file starts the process without the API, as after a reboot without a quorum.
+    // The saved file shows that alerts are on even if the API is down, as after a reboot without a quorum.
     this.#isRequested ||= existsSync(alertsFile(state));
     const [program = '', ...leading] = withNodeFlags(flotillaCommand);
     const args = [...leading, 'alerts', 'run', `--state-dir=${state.root}`, `--pki-dir=${state.pki}`];
+
     for (let failures = 0; !signal.aborted; ) {
       if (!this.#isRequested) {
         await this.#wakeup.pause(clock, undefined, signal);
         continue;
       }
+
       this.#isRequested = false;
       const startMs = clock.monotonicMs();
       try {
@@ -50,7 +52,8 @@ export class AlertsTask {
       } catch (err) {
         if (signal.aborted) return;
         log.error({ err }, 'the process that sends alerts failed; restarting it');
-        failures = clock.monotonicMs() - startMs > retry.maxMs ? 1 : failures + 1;
+        const wasStable = clock.monotonicMs() - startMs > retry.maxMs;
+        failures = wasStable ? 1 : failures + 1;
         this.#isRequested = true;
         await sleepUnlessAborted(clock, backoffMs(failures, retry, random), signal);
       }

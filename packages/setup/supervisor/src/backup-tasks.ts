@@ -75,22 +75,23 @@ async function runSchedules(deps: Deps, saved: SavedCluster): Promise<never> {
   // A run also shares this host's schedule through the store, encrypted with the service account key. So one is due at the
   // start, because the store may lack the schedule after an upgrade or a restore, and whenever that key changes.
   const keyVersion = () => statSync(join(state.pki, 'sa.key'), { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  let sharedWith: number | undefined;
+  let sharedKeyVersion: number | undefined;
   let lastCheck: LastCheck | undefined;
   const steps = new ClockSteps(clock);
 
   for (let elapsedMs = pollMs; ; elapsedMs += pollMs) {
     await sleep(clock, pollMs, signal);
-    if (steps.hasStepped()) sharedWith = undefined; // The run corrects a time that a wrong clock has set.
+    // A step of the clock makes a run due too, because the run corrects a time that the wrong clock has set.
+    if (steps.hasStepped()) sharedKeyVersion = undefined;
 
-    const key = keyVersion();
+    const currentKeyVersion = keyVersion();
     const hints = elapsedMs % takeoverPollMs === 0 ? await readHints(deps, saved) : undefined;
-    let isLate = hints?.canTakeOver === true;
-    const isOwnDue = () => existsSync(schedule) && (sharedWith !== key || !isPostponed());
-    const isDue = () => isLate || isOwnDue();
+    let shouldTakeOver = hints?.canTakeOver === true;
+    const isOwnDue = () => existsSync(schedule) && (sharedKeyVersion !== currentKeyVersion || !isPostponed());
+    const isDue = () => shouldTakeOver || isOwnDue();
     await runWhile(deps, 'scheduled-backup', isDue, () => {
-      sharedWith = key;
-      isLate = false;
+      sharedKeyVersion = currentKeyVersion;
+      shouldTakeOver = false;
     });
 
     const now = { atMs: clock.monotonicMs(), hasRestic: hasRestic() };
@@ -103,7 +104,10 @@ function hasRestic(): boolean {
   return (process.env['PATH'] ?? '').split(':').some((directory) => existsSync(join(directory, 'restic')));
 }
 
-/** The API client is imported lazily, because it is large. */
+/**
+ * Reads from the cluster whether this host should take over a late backup, and its recorded check result for each schedule.
+ * The API client is imported lazily, because it is large.
+ */
 async function readHints({ state, log, mayHaveSchedules }: Deps, { machine, host, specs }: SavedCluster) {
   const apiServer = specs.find(({ component }) => component === 'apiserver');
   const hasCaKey = existsSync(join(state.pki, `${certificateNames.ca}.key`));

@@ -10,7 +10,9 @@ type Monitored = Pick<ManagedProcess, 'spec' | 'pid'>;
 export class LimitMonitor {
   readonly #clock: Clock;
   readonly #log: Logger;
+  /** The reached limits whose use the kernel counts. */
   #counted: readonly (KernelLimit & { readonly host?: string })[] = [];
+  /** The reached limits that only a trial process can find. */
   #tried: readonly KernelLimit[] = [];
 
   constructor(clock: Clock, log: Logger) {
@@ -38,7 +40,9 @@ export class LimitMonitor {
           ...reachedFileLimit('the supervisor', process.pid),
           ...processes().flatMap(limitsOf),
         ];
-        if (this.#tried.length === 0 && this.#clock.monotonicMs() < nextTrialMs) continue;
+
+        const isTrialDue = this.#tried.length > 0 || this.#clock.monotonicMs() >= nextTrialMs;
+        if (!isTrialDue) continue;
         nextTrialMs = this.#clock.monotonicMs() + kernelLimitChecks.trialPeriodMs;
         this.#tried = await tryUserLimits(signal);
       } catch (err) {

@@ -11,14 +11,16 @@ export const stageProbeIntervalMs = 100;
 /** The timeout of a health or role probe. */
 export const probeTimeoutMs = 2_000;
 export const monitorTimes = {
-  /** The interval between checks of the processes, and the one while a process fails. */
+  /** The interval between checks of the processes. */
   periodMs: 10_000,
+  /** The interval between checks while a process fails. */
   retryMs: 3_000,
   /** A process that has failed for this long is a problem, unless it is within `startMs` of its start. */
   failingMs: 14_000,
   startMs: 60_000,
+  /** The interval between health probes of a sleeping process that has passed one. */
   idleProbeMs: 180_000,
-  /** So is one with this many exits within `exitsWithinMs`, until it has run for `stableMs`. */
+  /** A process with this many exits within `exitsWithinMs` is a problem, until it has run for `stableMs`. */
   exits: 3,
   exitsWithinMs: 90_000,
   stableMs: 30_000,
@@ -63,6 +65,9 @@ export const kernelLimitChecks = {
   /** Trying inotify takes a process, so it is rare while nothing fails. */
   trialPeriodMs: 300_000,
   trialTimeoutMs: 20_000,
-  /** From this share on, a limit counts as reached: what hits a limit fails and frees its part, so few samples show all of it. */
+  /**
+   * A limit counts as reached once this share of it is in use. A process that hits a limit fails and frees its part, so a sample
+   * rarely shows the limit fully used.
+   */
   fullShare: 0.9,
 } as const;

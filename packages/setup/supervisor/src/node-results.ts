@@ -32,12 +32,14 @@ export function probeChecks(state: StateDir, { specs }: SavedCluster, nowMs: num
       .filter(({ status, reason }) => status !== 'Unknown' && reason !== 'ProbeStarted')
       .map(({ type, status, message }): CheckResult => {
         const [what = '', cause = 'see "flotilla status"'] = message.replace(/\.$/, '').split('. Likely causes: ');
-        const name = `probe-${type
-          .replace(/Problem$/, '')
-          .replace(/(?<=[a-z])[A-Z]/g, '-$&')
-          .toLowerCase()}`;
-        const result = { name, message: `${node}: ${what}` };
+        const result = { name: checkNameOf(type), message: `${node}: ${what}` };
         return status === 'False' ? { ...result, ok: true } : { ...result, ok: false, cause, fix: 'flotilla why' };
       }),
   );
+}
+
+/** Turns a condition type such as `ProcessProblem` into a check name such as `probe-process`. */
+function checkNameOf(conditionType: string): string {
+  const subject = conditionType.replace(/Problem$/, '');
+  return `probe-${subject.replace(/(?<=[a-z])[A-Z]/g, '-$&').toLowerCase()}`;
 }

@@ -18,6 +18,7 @@ export async function keepReplacedDataPruned(state: StateDir, clock: Clock, log:
   const steps = new ClockSteps(clock);
   while (!signal.aborted) {
     let delayMs = pruneIntervalMs;
+    // Also shortens the delay, so that the next round runs when the first remaining copy expires.
     const hasExpired = (expiryMs: number) => {
       const waitMs = steps.msUntilExpired(expiryMs);
       if (waitMs > 0) delayMs = Math.min(delayMs, waitMs);

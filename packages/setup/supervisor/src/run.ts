@@ -100,7 +100,12 @@ export async function runSupervisor(
 
   const setup = await detectNodeSetup(saved);
   const nodeChecks = setup && startChecks({ ...setup, proxyReports: () => supervisor.proxyReports() });
-  const checks = async () => [...((await nodeChecks?.(saved.machine && state.load())) ?? []), ...(sandboxes?.checks() ?? [])];
+  const checks = async () => {
+    // A machine's live checks run against its current configuration.
+    const nodeResults = (await nodeChecks?.(saved.machine && state.load())) ?? [];
+    return [...nodeResults, ...(sandboxes?.checks() ?? [])];
+  };
+
   const alerts = new AlertsTask();
   const control = await serveControl(state.controlSocket, {
     supervisor,
@@ -118,18 +123,13 @@ export async function runSupervisor(
   }
 
   const endCollector = collectWhenQuiet(systemClock);
-  const endRenewal = renewalOf(state, machine, log);
+  const endRenewal = startRenewal(state, machine, log);
   const endRotation = keepLogsRotated(state.logs, systemClock, log);
-  const endJournal =
-    output === 'files'
-      ? forwardToJournal(
-          specs.map(({ name }) => join(state.logs, `${name}.log`)),
-          log,
-        )
-      : () => {};
+  const logFiles = specs.map(({ name }) => join(state.logs, `${name}.log`));
+  const endJournal = output === 'files' ? forwardToJournal(logFiles, log) : () => {};
 
   const ended = once(ending.signal, 'abort');
-  const backups = { state, clock: systemClock, random: systemRandom, log, signal: ending.signal };
+  const taskDeps = { state, clock: systemClock, random: systemRandom, log, signal: ending.signal };
   let addonTasks: Promise<AddonManager | undefined> | undefined;
   const startAddons = () => {
     addonTasks ??= startAddonTasks(state, saved, supervisor, log, ending.signal);
@@ -138,12 +138,14 @@ export async function runSupervisor(
   const onStatus = (status: Supervisor['restore']) => {
     supervisor.restore = status;
   };
+
   const isControlPlane = specs.some(({ component }) => component === 'apiserver');
   await Promise.resolve(hostReady?.(log, ending.signal))
     .then(() => {
-      // Without a quorum, each stage waits for its timeout. Meanwhile the other control planes may leave the alert to this one.
-      if (isControlPlane) void alerts.run(backups);
-      return supervisor.start(ending.signal, () => importPreparedBackup({ ...backups, onStatus }), startAddons);
+      // Start alerts before the stages. Without a quorum, each stage waits for its timeout, and meanwhile the other
+      // control planes may leave the alert to this one.
+      if (isControlPlane) void alerts.run(taskDeps);
+      return supervisor.start(ending.signal, () => importPreparedBackup({ ...taskDeps, onStatus }), startAddons);
     })
     .catch((error: unknown) => {
       if (!ending.signal.aborted) throw error;
@@ -154,9 +156,10 @@ export async function runSupervisor(
 
   const addons = await startAddons();
   if (isControlPlane) {
-    void runBackupTasks({ ...backups, mayHaveSchedules: addons?.mayHaveBackupSchedules }, saved);
+    void runBackupTasks({ ...taskDeps, mayHaveSchedules: addons?.mayHaveBackupSchedules }, saved);
     addons?.onAlertsSet(alerts.request);
-    void (await import('@flotilla/cluster/apply-manifests')).keepManifestsApplied(backups, saved);
+    const { keepManifestsApplied } = await import('@flotilla/cluster/apply-manifests');
+    void keepManifestsApplied(taskDeps, saved);
   }
   if (specs.some(({ component }) => component === 'store')) void keepReplacedDataPruned(state, systemClock, log, ending.signal);
 
@@ -196,7 +199,7 @@ async function clearRunDirectories({ specs }: SavedCluster, log: Logger): Promis
  * Sets up certificate renewal, which runs in a child process because the X.509 library is large. Certificates
  * outside the state directory are left to their creator to renew.
  */
-function renewalOf(state: StateDir, machine: MachineHooks | undefined, log: Logger): Cancel {
+function startRenewal(state: StateDir, machine: MachineHooks | undefined, log: Logger): Cancel {
   if (dirname(state.pki) !== state.root) return () => {};
   return keepCertificatesValid({
     clock: systemClock,

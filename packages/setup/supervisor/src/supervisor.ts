@@ -203,8 +203,8 @@ export class Supervisor {
       const kubelets = stage.flatMap(({ spec: { podsRootDir: root, host } }) => (root === undefined ? [] : [{ root, host }]));
       await Promise.all(
         kubelets.map(async ({ root, host }) => {
-          const entrance = (await this.#options.hosts?.enter(host)) ?? [];
-          await stopPods([...entrance, ...this.#options.command], root);
+          const prefix = (await this.#options.hosts?.enter(host)) ?? [];
+          await stopPods([...prefix, ...this.#options.command], root);
         }),
       );
     }
@@ -227,8 +227,10 @@ export class Supervisor {
       for (const managed of this.#processes.values()) if (this.#monitor.isStarting(managed)) stuckStarts.check(managed);
 
       const problems = this.problems();
-      for (const { node, file } of files)
-        file.publish([processesResult(problems.filter(({ host }) => host === node).map(({ clause }) => clause))]);
+      for (const { node, file } of files) {
+        const clauses = problems.filter(({ host }) => host === node).map(({ clause }) => clause);
+        file.publish([processesResult(clauses)]);
+      }
       await sleepUnlessAborted(clock, delayMs, signal);
     }
   }
@@ -238,13 +240,13 @@ export class Supervisor {
     if (this.#stopping) return [];
     const injected = this.lab.hosts.filter(({ cut, slow }) => cut || slow);
     // The probes of a host that is cut off fail, whatever its processes do.
-    const reachable = [...this.#processes.values()].filter(
-      ({ spec }) => !injected.some(({ name, cut }) => cut && name === spec.host),
-    );
+    const cutHosts = injected.filter(({ cut }) => cut).map(({ name }) => name);
+    const reachable = [...this.#processes.values()].filter(({ spec }) => !cutHosts.includes(spec.host));
 
     const { specs } = this.#options;
+    const machineHost = nodesOf(specs)[0] ?? specs[0]?.host ?? '';
     return [
-      ...this.#limits.problems(nodesOf(specs)[0] ?? specs[0]?.host ?? ''),
+      ...this.#limits.problems(machineHost),
       ...injected.map(({ name, cut }) => ({ host: name, clause: `the network is ${cut ? 'cut' : 'slowed'} by "flotilla lab"` })),
       ...reachable.flatMap((managed) => {
         const problem = this.lab.isSlow(managed) ? 'is slowed by "flotilla lab"' : this.#monitor.problemOf(managed);
