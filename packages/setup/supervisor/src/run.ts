@@ -23,7 +23,7 @@ import { keepCertificatesValid, runRenewal } from './certificate-renewal.js';
 import { startChecks } from './checks/index.js';
 import { detectNodeSetup } from './checks/node-setup.js';
 import type { ComposeHost } from './compose/compose-host.js';
-import { serveControl } from './control/control-server.js';
+import { refuseSecondSupervisor, serveControl } from './control/control-server.js';
 import { NamespaceHosts } from './hosts/local-hosts.js';
 import { renewalCheckMs } from './limits.js';
 import { closeInheritedDescriptors } from './processes/inherited-descriptors.js';
@@ -66,6 +66,8 @@ export async function runSupervisor(
 ): Promise<void> {
   const { cluster, specs } = saved;
   closeInheritedDescriptors();
+  // Check this first, because the setup of the hosts ends all processes that are left in them.
+  await refuseSecondSupervisor(state.controlSocket);
   const log = givenLog ?? (await createLogger({ name: 'supervisor', level: 'info', format: 'json' }));
   makeRoomForPods();
 

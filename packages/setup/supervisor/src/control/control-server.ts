@@ -13,12 +13,17 @@ import type { ControlApiOptions } from './control-api.js';
  * @throws ConfigError if another supervisor of the same cluster is listening
  */
 export async function serveControl(socketPath: string, options: ControlApiOptions): Promise<Server> {
-  if (await hasListener(socketPath))
-    throw new ConfigError(`a supervisor already listens on ${socketPath}; run "flotilla down" to stop it`);
+  await refuseSecondSupervisor(socketPath);
   rmSync(socketPath, { force: true });
   const server = createServer(controlListener(options));
   await once(server.listen(socketPath), 'listening');
   return server;
+}
+
+/** @throws ConfigError if a supervisor listens on the socket */
+export async function refuseSecondSupervisor(socketPath: string): Promise<void> {
+  if (await hasListener(socketPath))
+    throw new ConfigError(`a supervisor already listens on ${socketPath}; run "flotilla down" to stop it`);
 }
 
 export function controlListener(options: ControlApiOptions): RequestListener {
