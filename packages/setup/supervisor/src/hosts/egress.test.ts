@@ -1,4 +1,5 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import assert from 'node:assert/strict';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -15,4 +16,21 @@ test("the hosts' resolv.conf follows the machine's search domains and options, b
     writeFileSync(machine, `# search old.test\nnameserver 127.0.0.53\n${settings}`);
     await eventually('the file follows', () => readFileSync(hosts, 'utf8') === `nameserver 10.0.2.3\n${settings}`);
   }
+});
+
+test('a write that failed is repeated, with one warning', (t) => {
+  t.mock.timers.enable({ apis: ['setInterval'] });
+  const dir = mkdtempSync(join(tmpdir(), 'resolv-'));
+  t.after(() => rmSync(dir, { recursive: true }));
+  const hosts = join(dir, 'hosts');
+  mkdirSync(join(hosts, 'in-the-way'), { recursive: true });
+
+  const warn = t.mock.fn();
+  t.after(followResolvConf(hosts, { ...silentLogger, warn }, join(dir, 'machine')));
+  t.mock.timers.tick(10_000);
+  assert.equal(warn.mock.callCount(), 1);
+
+  rmSync(hosts, { recursive: true });
+  t.mock.timers.tick(10_000);
+  assert.equal(readFileSync(hosts, 'utf8'), 'nameserver 10.0.2.3\n');
 });

@@ -27,21 +27,16 @@ const machineAddressPollMs = 10_000;
  * @returns a function that stops it
  */
 export function followResolvConf(path: string, log: Logger, source = '/etc/resolv.conf'): () => void {
-  let written: string | undefined;
-  const update = () => {
+  const read = () => {
     // The machine's own resolver also uses its defaults if it cannot read the file.
     const settings = readIfPossible(source)?.match(/^(?:search|domain|options)[ \t].*/gm) ?? [];
-    const text = [`nameserver ${nameServer}`, ...settings, ''].join('\n');
-    try {
-      if (text !== written) writeFileAtomic(path, text, { mode: 0o644 });
-    } catch (err) {
-      log.warn({ err, path }, "failed to pass the machine's DNS search domains to new pods");
-    }
-    written = text;
+    return [`nameserver ${nameServer}`, ...settings, ''].join('\n');
   };
-  update();
-  const timer = setInterval(update, resolvConfPollMs).unref();
-  return () => clearInterval(timer);
+  return keepWritten(resolvConfPollMs, {
+    read,
+    write: (text) => writeFileAtomic(path, text, { mode: 0o644 }),
+    warn: (err) => log.warn({ err, path }, "failed to pass the machine's DNS search domains to new pods"),
+  });
 }
 
 /**
@@ -49,19 +44,37 @@ export function followResolvConf(path: string, log: Logger, source = '/etc/resol
  * @returns a function that stops it
  */
 export function followMachineAddress(path: string, log: Logger): () => void {
+  return keepWritten(machineAddressPollMs, {
+    read: () => primaryAddress(readNetworkInfo()) ?? '',
+    write: (address) => writeFileAtomic(path, address, { mode: 0o644, durable: false }),
+    warn: (err) => log.warn({ err, path }, 'failed to update the address of host.flotilla.internal'),
+  });
+}
+
+interface PolledText {
+  read(): string;
+  write(text: string): void;
+  warn(error: unknown): void;
+}
+
+/** Writes the text whenever it has changed. A failure is retried at each poll, but reported only once until a write succeeds. */
+function keepWritten(pollMs: number, { read, write, warn }: PolledText): () => void {
   let written: string | undefined;
+  let isFailing = false;
   const update = () => {
     try {
-      const address = primaryAddress(readNetworkInfo()) ?? '';
-      if (address === written) return;
-      written = address;
-      writeFileAtomic(path, address, { mode: 0o644, durable: false });
-    } catch (err) {
-      log.warn({ err, path }, 'failed to update the address of host.flotilla.internal');
+      const text = read();
+      if (text !== written) write(text);
+      written = text;
+      isFailing = false;
+    } catch (error) {
+      if (!isFailing) warn(error);
+      isFailing = true;
     }
   };
+
   update();
-  const timer = setInterval(update, machineAddressPollMs).unref();
+  const timer = setInterval(update, pollMs).unref();
   return () => clearInterval(timer);
 }
 
