@@ -37,7 +37,7 @@ export class EtcdRelay {
   #servers: Server[] = [];
 
   constructor(endpoints: readonly string[], clock: Clock) {
-    const urls = [...new Set(endpoints)].map((endpoint) => new URL(endpoint));
+    const urls = endpoints.map((endpoint) => new URL(endpoint));
     const hosts = urls.map(urlHost);
     // A host name other than localhost gets its own loopback address, which `open` adds to the hosts' /etc/hosts.
     const insideAddress = (host: string) => {
@@ -45,10 +45,12 @@ export class EtcdRelay {
       return host === 'localhost' ? '127.0.0.1' : `127.255.0.${hosts.indexOf(host) + 1}`;
     };
 
-    this.#targets = urls.map((url) => {
+    const targets = urls.map((url) => {
       const host = urlHost(url);
       return { host, inside: insideAddress(host), port: Number(url.port || (url.protocol === 'https:' ? 443 : 80)) };
     });
+    // Two endpoints may name one address, as localhost and 127.0.0.1 do, and an address takes only one listener.
+    this.#targets = [...new Map(targets.map((target) => [`${target.inside} ${target.port}`, target])).values()];
     this.#clock = clock;
   }
 
