@@ -14,7 +14,10 @@ import { podRoutes } from './pod-routes.js';
 export { followPlacement } from './follow-placement.js';
 
 export interface AddonManager {
-  /** Calls the listener when alerts are turned on, and at the start if they are. It adds one watch, which gets no URL. */
+  /**
+   * Calls the listener when alerts are turned on, and at the start if they are. It adds one watch of only the Secret's
+   * metadata, so the URLs in that Secret are never received.
+   */
   onAlertsSet(listener: () => void): void;
   /** False if the cluster is known to have no backup schedule. The first call adds one watch. */
   mayHaveBackupSchedules(): boolean;
@@ -51,6 +54,7 @@ export function manageAddons(
   const placement = watchPlacement(hosts, informers, client.clock);
   const access = gatewayAccess(client, informers, placement);
   const routes = cluster.compose === undefined ? [] : [podRoutes(client, informers, cluster)];
+
   const restorers: ObjectRestorer[] = [];
   const keepers: EndpointKeeper[] = [];
   for (const { name, manifest, service } of addons) {
@@ -58,8 +62,9 @@ export function manageAddons(
     const objects = generate();
     const template = objects.find((object): object is EndpointSlice => object.kind === 'EndpointSlice');
     const others = objects.filter((object) => object !== template);
-    const current = (object: KubernetesObject) => generate()[objects.indexOf(object)] ?? object;
-    restorers.push(new ObjectRestorer(client, informers, others, () => placement.isEnabled(name), current));
+    const regenerate = (object: KubernetesObject) => generate()[objects.indexOf(object)] ?? object;
+    restorers.push(new ObjectRestorer(client, informers, others, () => placement.isEnabled(name), regenerate));
+
     if (service === undefined || template === undefined) continue;
     const members = () => placement.membersOf(name);
     keepers.push(
@@ -84,6 +89,7 @@ export function manageAddons(
   const running = Promise.all([informers.run(signal), loops()]).catch((error: unknown) => {
     if (!signal.aborted) client.log.error({ err: error }, 'the add-on manager failed; restart the supervisor to resume it');
   });
+
   return {
     onAlertsSet(listener) {
       const selection = {

@@ -43,8 +43,13 @@ export async function applyAddons(
 ): Promise<void> {
   const caPem = readCa(pki);
   const isSelected = ({ kind }: KubernetesObject) => onlyKinds?.includes(kind) ?? true;
-  for (const manifest of [dashboardManifest, ...(cluster.hasCloudController === true ? [cloudManifest] : [])])
+
+  const manifests = [dashboardManifest];
+  if (cluster.hasCloudController === true) manifests.push(cloudManifest);
+  for (const manifest of manifests) {
     for (const object of addonObjects(manifest, cluster, caPem).filter(isSelected)) await createOrReplace(client, object);
+  }
+
   for (const { name, manifest } of addons) {
     const objects = addonObjects(manifest, cluster, caPem);
     if (!hasAddon(cluster, name)) {
@@ -90,10 +95,12 @@ export async function applyAddonsWithRetry(
 export async function createOrReplace(client: ApiClient, object: KubernetesObject): Promise<void> {
   await retryLostRaces(async () => {
     if (isClass(object) && (await client.resource(resourceTypeOf(object)).list()).items.length > 0) return;
+
     const current = await find(client, object);
-    // The data of a ConfigMap that is declared without any belongs to the add-on.
-    if (current === undefined || object.kind !== 'ConfigMap' || 'data' in object)
-      await write(client, withExternalIpsOf(current, object), current);
+    // If the manifest declares a ConfigMap without data, the add-on writes that data, so an existing one is kept.
+    const isFilledByAddon = object.kind === 'ConfigMap' && !('data' in object);
+    if (current !== undefined && isFilledByAddon) return;
+    await write(client, withExternalIpsOf(current, object), current);
   });
 }
 
@@ -105,6 +112,7 @@ function withExternalIpsOf(current: KubernetesObject | undefined, object: Kubern
   return externalIPs === undefined ? service : { ...service, spec: { ...service.spec, externalIPs } };
 }
 
+/** Repeats the attempt for as long as it fails because another writer came first. */
 export async function retryLostRaces(attempt: () => Promise<void>): Promise<void> {
   for (;;) {
     try {
@@ -115,7 +123,7 @@ export async function retryLostRaces(attempt: () => Promise<void>): Promise<void
   }
 }
 
-/** The add-on manager owns an add-on's EndpointSlice, but does not compare its ports. */
+/** Updates only the ports of an add-on's EndpointSlice. The add-on manager owns the slice, but compares only the DNS port. */
 async function updatePorts(client: ApiClient, template: EndpointSlice): Promise<void> {
   await retryLostRaces(async () => {
     const current = await find(client, template);
@@ -128,15 +136,17 @@ async function updatePorts(client: ApiClient, template: EndpointSlice): Promise<
 
 /** The objects of an add-on that a user's replacement has not taken over. */
 async function notTakenOver(client: ApiClient, objects: readonly KubernetesObject[]): Promise<readonly KubernetesObject[]> {
-  const taken = new Set<string>();
+  const takenKinds = new Set<string>();
   for (const object of objects) {
-    if (object.kind === 'Service' && hasSelector(await find(client, object as Service)))
-      for (const kind of ['Service', 'EndpointSlice', 'APIService']) taken.add(kind);
-    if (object.kind === 'APIService' && (await leadsElsewhere(client, object as APIService))) taken.add('APIService');
+    if (object.kind === 'Service' && hasSelector(await find(client, object as Service))) {
+      for (const kind of ['Service', 'EndpointSlice', 'APIService']) takenKinds.add(kind);
+    }
+    if (object.kind === 'APIService' && (await leadsElsewhere(client, object as APIService))) takenKinds.add('APIService');
   }
-  return objects.filter(({ kind }) => !taken.has(kind));
+  return objects.filter(({ kind }) => !takenKinds.has(kind));
 }
 
+/** Whether the stored APIService names another Service than the built-in one does. */
 async function leadsElsewhere(client: ApiClient, builtIn: APIService): Promise<boolean> {
   const target = ({ spec: { service } }: APIService) => `${service?.namespace}/${service?.name}`;
   const current = await find(client, builtIn);
@@ -151,13 +161,15 @@ async function uninstall(client: ApiClient, objects: readonly KubernetesObject[]
     const current = await find(client, object);
     if (current !== undefined && implementation(current) === implementation(object)) await remove(client, current);
   }
+
   const template = objects.find(({ kind }) => kind === 'EndpointSlice');
   const slice = template && (await find(client, template));
-  // Without its EndpointSlice the add-on is not installed, so a Service of that name is the user's and must
-  // stay.
+  // Without its EndpointSlice the add-on is not installed, so a Service of that name is the user's and must stay.
   if (slice === undefined) return;
+
   for (const object of await notTakenOver(client, objects)) {
-    const current = ['Service', 'APIService'].includes(object.kind) ? await find(client, object) : undefined;
+    if (!['Service', 'APIService'].includes(object.kind)) continue;
+    const current = await find(client, object);
     if (current !== undefined) await remove(client, current);
   }
   await remove(client, slice);

@@ -80,14 +80,17 @@ export function addonObjects(
   return readManifests(join(checkoutRoot, 'packages', manifest)).map((object) => {
     if (object.kind === 'EndpointSlice' && dnsPort !== undefined) return withDnsPort(object as EndpointSlice, dnsPort);
     if (object.kind === 'APIService') return withCaBundle(object as APIService, caPem);
-    if (object.kind === 'Service' && object.metadata.name === 'gateway' && hasNodeLoadBalancer === true)
-      return { ...object, spec: { ...(object as Service).spec, type: 'LoadBalancer' } };
-    if (object.kind !== 'Service' || object.metadata.name !== 'kube-dns') return object;
-    return { ...object, spec: { ...(object as Service).spec, clusterIP: dnsAddress } };
+    if (object.kind !== 'Service') return object;
+
+    const { metadata, spec } = object as Service;
+    if (metadata.name === 'gateway' && hasNodeLoadBalancer === true)
+      return { ...object, spec: { ...spec, type: 'LoadBalancer' } };
+    if (metadata.name === 'kube-dns') return { ...object, spec: { ...spec, clusterIP: dnsAddress } };
+    return object;
   });
 }
 
-/** Moves the ports on which cluster DNS is queried. The slice of another add-on has none. */
+/** Sets the number of the ports on which cluster DNS is queried. The slices of other add-ons have no such ports. */
 export function withDnsPort(slice: EndpointSlice, port: number): EndpointSlice {
   return { ...slice, ports: (slice.ports ?? []).map((entry) => (entry.name?.startsWith('dns') ? { ...entry, port } : entry)) };
 }

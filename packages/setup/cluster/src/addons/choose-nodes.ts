@@ -32,8 +32,10 @@ export function gatewayNodes(
   const allowed = candidates.filter((node) => labelOf(node) !== 'false');
   const labelled = allowed.filter((node) => labelOf(node) !== undefined);
   const chosen = labelled.length > 0 ? labelled : defaultGateways(allowed.filter((node) => !isLost(node, nowMs)));
+
   const readiness = new Map((current?.endpoints ?? []).map(({ nodeName, conditions }) => [nodeName, conditions?.ready]));
-  const previous = chosen.some(({ name }) => readiness.get(name)) ? [] : candidates.filter(({ name }) => readiness.has(name));
+  const hasReadyGateway = chosen.some(({ name }) => readiness.get(name));
+  const previous = hasReadyGateway ? [] : candidates.filter(({ name }) => readiness.has(name));
   return [...new Set([...chosen, ...previous])].slice(0, membersMax);
 }
 

@@ -57,6 +57,7 @@ export class EndpointKeeper {
     this.#slices = informers.informer(resourceTypes.endpointSlices, { namespace: addonNamespace });
     this.#endpoints = informers.informer(resourceTypes.endpoints, { namespace: addonNamespace });
     this.#probes = new MemberProbes((member) => prober.probe(service, member), client.clock, this.#wakeup.wake);
+
     const { wake } = this.#wakeup;
     this.#services.addHandler({ added: wake, updated: wake, deleted: wake });
     this.#slices.addHandler({ added: wake, updated: wake, deleted: wake });
@@ -94,6 +95,7 @@ export class EndpointKeeper {
     this.#probes.follow(isServing ? members : []);
     if (members.length === 0) return;
     if (!isServing) return this.#stepAside();
+
     await this.#syncSlice(members);
     // If the Service has a selector, leave its Endpoints and other EndpointSlices to Kubernetes' controllers.
     if (hasSelector(this.#services.get(this.#key))) return;
@@ -104,13 +106,17 @@ export class EndpointKeeper {
   /** Whether the user's own pods are behind the Service, or were a moment ago. */
   #isReplaced(): boolean {
     const isSelecting = hasSelector(this.#services.get(this.#key));
-    if (!isSelecting || this.#podSlices().some(({ endpoints }) => (endpoints ?? []).length > 0)) {
+    const hasPods = isSelecting && this.#podSlices().some(({ endpoints }) => (endpoints ?? []).length > 0);
+    if (!isSelecting || hasPods) {
       this.#withoutPodsSinceMs = undefined;
-      return isSelecting;
+      return hasPods;
     }
+
+    // The selector matches no pods. An add-on that has stepped aside waits, because this may be a gap in a rollout.
     const nowMs = this.#options.client.clock.monotonicMs();
     this.#withoutPodsSinceMs ??= nowMs;
-    return this.#slices.get(this.#key) === undefined && nowMs - this.#withoutPodsSinceMs < replacementGoneMs;
+    const hasSteppedAside = this.#slices.get(this.#key) === undefined;
+    return hasSteppedAside && nowMs - this.#withoutPodsSinceMs < replacementGoneMs;
   }
 
   /** The slices that the EndpointSlice controller wrote for the Service. */
@@ -124,6 +130,7 @@ export class EndpointKeeper {
       );
   }
 
+  /** Deletes the add-on's EndpointSlice, so that only the user's pods serve the Service. */
   async #stepAside(): Promise<void> {
     const { client } = this.#options;
     const slice = this.#slices.get(this.#key);
@@ -138,9 +145,10 @@ export class EndpointKeeper {
     const template = this.#options.template();
     const leftovers = this.#podSlices();
     if (leftovers.length === 0) return;
+
     // Read the Service from the API before deleting slices, because the informer cache may not show a new selector yet.
-    if (hasSelector(await this.#read<Service>({ apiVersion: 'v1', kind: 'Service', metadata: template.metadata, spec: {} })))
-      return;
+    const service = await this.#read<Service>({ apiVersion: 'v1', kind: 'Service', metadata: template.metadata, spec: {} });
+    if (hasSelector(service)) return;
     for (const slice of leftovers) await remove(client, slice, AbortSignal.timeout(writeTimeoutMs));
   }
 
@@ -150,11 +158,14 @@ export class EndpointKeeper {
     const cached = this.#slices.get(this.#key);
     if (isSameSlice(cached, sliceOf(template, members, this.#chooseReady(members, readyAddresses(cached))))) return;
 
+    // After the quorum read, probe again each member whose readiness would change.
     const current = await this.#read(template);
     const before = readyAddresses(current);
     const proposed = this.#chooseReady(members, before);
     const changing = members.filter(({ address }) => current === undefined || proposed.has(address) !== before.has(address));
     await Promise.all(changing.map((member) => this.#probes.refresh(member)));
+
+    // Only those members may change. The others keep the state that was read.
     const confirmed = this.#chooseReady(members, before);
     const isReady = (member: Member) => (changing.includes(member) ? confirmed : before).has(member.address);
     const ready = new Set(members.filter(isReady).map(({ address }) => address));
@@ -172,6 +183,7 @@ export class EndpointKeeper {
     const template = this.#options.template();
     const cached = this.#slices.get(this.#key);
     if (cached === undefined || isSameEndpoints(this.#endpoints.get(this.#key), endpointsOf(cached))) return;
+
     const current = await this.#read(endpointsOf(cached));
     const slice = await this.#read(template);
     if (slice === undefined || isSameEndpoints(current, endpointsOf(slice))) return;
@@ -183,14 +195,17 @@ export class EndpointKeeper {
   }
 
   /**
-   * The probe result to apply to an endpoint. It is undefined, which changes nothing, for `endpointRemovalCooldownMs` after
-   * this control plane removed an endpoint that it cannot reach, if another control plane has restored it.
+   * The probe result to apply to an endpoint; undefined leaves the endpoint as it is. If this control plane has removed an
+   * endpoint that it cannot reach, and another has restored it, the result is undefined for `endpointRemovalCooldownMs`.
    */
   #verdictOn(address: string, before: ReadonlySet<string>): Health | undefined {
     const health = this.#probes.healthOf(address);
-    if (health !== 'closed' && health !== 'silent') this.#removedAtMs.delete(address);
+    const isUnreachable = health === 'closed' || health === 'silent';
+    if (!isUnreachable) this.#removedAtMs.delete(address);
+
     const sinceRemovalMs = this.#options.client.clock.monotonicMs() - (this.#removedAtMs.get(address) ?? -Infinity);
-    return before.has(address) && sinceRemovalMs < endpointRemovalCooldownMs ? undefined : health;
+    const isRestoredByOther = before.has(address) && sinceRemovalMs < endpointRemovalCooldownMs;
+    return isRestoredByOther ? undefined : health;
   }
 
   /** A quorum read. If the API server does not respond, the next request goes to another one. */

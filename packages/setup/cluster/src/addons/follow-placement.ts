@@ -13,7 +13,7 @@ import { probePeriodMs, resyncMs } from './limits.js';
 
 /**
  * Reports whether each process with a `placement` should run, until the signal aborts: it should while its node
- * is in the add-on's EndpointSlice. Nothing is reported while that is missing or cannot be listed.
+ * is in the add-on's EndpointSlice. Nothing is reported while that slice is missing or cannot be listed.
  */
 export async function followPlacement(
   { specs, machine }: SavedCluster,
@@ -25,8 +25,8 @@ export async function followPlacement(
   const [first] = movable;
   if (first === undefined) return;
 
-  const own = specs.filter(({ component }) => component === 'apiserver').map(({ address }) => `https://${address}`);
-  const servers = machine?.controlPlane === false ? workerServers(machine) : own;
+  const ownServers = specs.filter(({ component }) => component === 'apiserver').map(({ address }) => `https://${address}`);
+  const servers = machine?.controlPlane === false ? workerServers(machine) : ownServers;
   const connection = await loadKubeconfig(join(pki, kubeconfigNames.proxy(first.host)), servers.length > 0 ? { servers } : {});
   const client = new ApiClient({ ...context, connection, userAgent: 'flotilla-supervisor' });
 
@@ -46,6 +46,7 @@ export async function followPlacement(
           needsRetry = true;
           continue;
         }
+
         const isListed = (slice.endpoints ?? []).some(({ nodeName, addresses }) =>
           nodeName === undefined ? addresses[0] === flagOf(spec, 'bind-address') : nodeName === spec.host,
         );
@@ -61,7 +62,8 @@ export async function followPlacement(
   await Promise.all([informers.run(signal), follow()]).finally(() => client.close());
 }
 
-/** A worker that uses a virtual IP gets a balancer if the endpoint changes. */
+/** The node balancer is listed even for a worker that uses a virtual IP, because that worker gets one if the endpoint changes. */
 function workerServers(machine: Machine): readonly string[] {
-  return [...(hasNodeBalancer(machine) ? [] : [`https://${machine.settings.controlPlaneEndpoint}`]), nodeBalancerUrl];
+  if (hasNodeBalancer(machine)) return [nodeBalancerUrl];
+  return [`https://${machine.settings.controlPlaneEndpoint}`, nodeBalancerUrl];
 }

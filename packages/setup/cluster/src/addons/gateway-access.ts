@@ -38,8 +38,9 @@ export function gatewayAccess(
     wakeup.wake();
   };
   const handler = { added: changed, updated: changed, deleted: changed };
-  const named = (kind: string, own: string) =>
-    informers.informer<RbacObject>(resourceTypeOf({ kind }), { fieldSelector: `metadata.name=${own}` });
+
+  const named = (kind: string, objectName: string) =>
+    informers.informer<RbacObject>(resourceTypeOf({ kind }), { fieldSelector: `metadata.name=${objectName}` });
   const owned = ['Role', 'RoleBinding', 'ClusterRoleBinding']
     .map((kind) => named(kind, name))
     .concat(named('RoleBinding', settingsRole));
@@ -48,6 +49,7 @@ export function gatewayAccess(
   const classes = informers.informer(resourceTypes.ingressClasses);
   for (const informer of [...owned, legacy, ingresses, classes]) informer.addHandler(handler);
   placement.onChange(wakeup.wake);
+
   const custom = new Map(
     Object.entries(referringKinds).map(([kind, plural]) => {
       const type = { group: gatewayApiGroup, kind, plural, namespaced: kind !== 'GatewayClass' };
@@ -59,35 +61,42 @@ export function gatewayAccess(
   /** The last error of each object, so that it is logged once. */
   let failures = new Map<string, string>();
   const sync = async (nodes: readonly string[], signal: AbortSignal) => {
-    const existing = [...owned, ...(placement.hasFixedGateways() ? [] : [legacy])].flatMap((informer) => informer.list());
+    // Fixed gateways still need the legacy binding. Otherwise it is deleted, like any managed object that is not wanted.
+    const managed = placement.hasFixedGateways() ? owned : [...owned, legacy];
+    const existing = managed.flatMap((informer) => informer.list());
+
+    // Revoke nothing while the references of a kind are unknown.
+    const areAllKindsSynced = [...custom.values()].every(({ hasSynced }) => hasSynced);
+    const retained = areAllKindsSynced ? [] : existing.flatMap(referencesIn);
     const references = [
       ...ingressReferences(ingresses.list(), classes.list()),
       ...gatewayReferences((kind) => custom.get(kind)?.list() ?? []),
-      // Revoke nothing while the references of a kind are unknown.
-      ...([...custom.values()].every(({ hasSynced }) => hasSynced) ? [] : existing.flatMap(referencesIn)),
+      ...retained,
     ];
+
     const wanted = new Map(rbacObjects(nodes, references).map((object) => [idOf(object), object]));
     const current = new Map(existing.map((object) => [idOf(object), object]));
-    const previous = failures;
+    const previousFailures = failures;
     failures = new Map();
     for (const id of new Set([...wanted.keys(), ...current.keys()]))
       await reconcile(client, wanted.get(id), current.get(id)).catch((error: unknown) => {
         isStale = true;
         failures.set(id, errorMessage(error));
-        if (!isWriteConflict(error) && !signal.aborted && previous.get(id) !== failures.get(id))
+        if (!isWriteConflict(error) && !signal.aborted && previousFailures.get(id) !== failures.get(id))
           log.warn({ object: id, error: failures.get(id) }, "failed to update the gateways' permissions; retrying");
       });
   };
 
   return {
     async run(signal) {
-      let placed = '';
+      let syncedPlacement = '';
       while (!signal.aborted) {
         await sleepUnlessAborted(clock, accessSettleMs, signal);
         const nodes = placement.membersOf('gateway').flatMap((member) => member.name ?? []);
-        const now = JSON.stringify([nodes.sort(), placement.hasFixedGateways()]);
-        if (isStale || now !== placed) {
-          [isStale, placed] = [false, now];
+        const currentPlacement = JSON.stringify([nodes.sort(), placement.hasFixedGateways()]);
+        if (isStale || currentPlacement !== syncedPlacement) {
+          isStale = false;
+          syncedPlacement = currentPlacement;
           await sync(nodes, signal);
         }
         await wakeup.pause(clock, isStale ? probePeriodMs : resyncMs, signal);
@@ -111,6 +120,7 @@ function rbacObjects(nodes: readonly string[], references: readonly Reference[])
     roleRef: { apiGroup, kind, name: role },
     subjects,
   });
+
   const byNamespace = new SetMap<string, Reference>();
   for (const reference of references) byNamespace.add(reference.namespace, reference);
   const namespaced = [...byNamespace.keys()].flatMap((namespace) => {
@@ -120,16 +130,18 @@ function rbacObjects(nodes: readonly string[], references: readonly Reference[])
       return names.length === 0 ? [] : { apiGroups: [''], resources: [resource], resourceNames, verbs: ['get', 'list', 'watch'] };
     });
     const metadata = { name, namespace };
-    // The Role follows its binding, because gateways request the Secrets as soon as they see it.
+    // The Role is written after its binding, because gateways request the Secrets as soon as they see the Role.
     return [
       { ...binding('Role'), metadata },
       { apiVersion, kind: 'Role', metadata, rules },
     ];
   });
+
   const settings = { ...binding('Role', settingsRole), metadata: { name: settingsRole, namespace: addonNamespace } };
   return [...namespaced, settings, { ...binding('ClusterRole'), metadata: { name } }];
 }
 
+/** The Secrets and ConfigMaps that an existing Role grants. */
 function referencesIn({ metadata: { namespace = '' }, rules = [] }: RbacObject): readonly Reference[] {
   return resources.flatMap(([kind, resource]) =>
     rules
@@ -146,8 +158,10 @@ async function reconcile(
   // A binding's roleRef is immutable, so a wrong one is deleted, and created again by the next sync.
   if (current !== undefined && (wanted === undefined || !equalJson(wanted.roleRef, current.roleRef)))
     return remove(client, current, AbortSignal.timeout(writeTimeoutMs));
-  if (wanted !== undefined && !(equalJson(wanted.rules, current?.rules) && equalJson(wanted.subjects, current?.subjects)))
-    await write(client, wanted, current, AbortSignal.timeout(writeTimeoutMs));
+  if (wanted === undefined) return;
+
+  const isUpToDate = equalJson(wanted.rules, current?.rules) && equalJson(wanted.subjects, current?.subjects);
+  if (!isUpToDate) await write(client, wanted, current, AbortSignal.timeout(writeTimeoutMs));
 }
 
 function idOf({ kind, metadata }: KubernetesObject): string {

@@ -55,11 +55,14 @@ export function gatewayReferences(list: ListOf): readonly Reference[] {
   const follow = (objects: readonly KubernetesObject[], kind: Reference['kind'], path: string) =>
     objects.flatMap((from) =>
       valuesAt(from, path).flatMap((ref): readonly Reference[] => {
-        const [name, namespace] = [valueAt(ref, 'name'), valueAt(ref, 'namespace') ?? from.metadata.namespace];
+        const name = valueAt(ref, 'name');
+        const namespace = valueAt(ref, 'namespace') ?? from.metadata.namespace;
         const isKind = (valueAt(ref, 'group') ?? '') === '' && (valueAt(ref, 'kind') ?? 'Secret') === kind;
         if (!isKind || !isName(name) || !isName(namespace)) return [];
+
         const to = { kind, namespace, name };
-        return namespace === from.metadata.namespace || grants.some((grant) => allows(grant, from, to)) ? [to] : [];
+        const isAllowed = namespace === from.metadata.namespace || grants.some((grant) => allows(grant, from, to));
+        return isAllowed ? [to] : [];
       }),
     );
 

@@ -6,14 +6,16 @@ const tokens = /"(?:[^"\\]|\\.)*"|\S/g;
  * there is none. The YAML parser would silently read such a comment as part of the adjacent key.
  */
 export function jsonCommentProblem(text: string): string | undefined {
-  if (!/^\s*\{\s*["/]/.test(text)) return undefined;
-  const inside: string[] = [];
+  const looksLikeJson = /^\s*\{\s*["/]/.test(text);
+  if (!looksLikeJson) return undefined;
+
+  const openBrackets: string[] = [];
   let last = '';
   for (const { 0: token, index } of text.matchAll(tokens)) {
     const isComment = token === '/' && /^[\s"{[,]\/[/*]/.test(text.slice(index - 1, index + 2));
-    if (isComment) return `json: offset ${index + 1}: invalid character '/' ${expected(last, inside.at(-1))}`;
-    if (token === '{' || token === '[') inside.push(token);
-    if (token === '}' || token === ']') inside.pop();
+    if (isComment) return `json: offset ${index + 1}: invalid character '/' ${expected(last, openBrackets.at(-1))}`;
+    if (token === '{' || token === '[') openBrackets.push(token);
+    if (token === '}' || token === ']') openBrackets.pop();
     last = token;
   }
   return undefined;

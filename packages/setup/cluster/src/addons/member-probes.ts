@@ -36,11 +36,13 @@ export class MemberProbes {
   follow(members: readonly Member[]): void {
     const isNoLongerSole = this.#byAddress.size === 1 && members.length > 1;
     if (isNoLongerSole) for (const { wakeup } of this.#byAddress.values()) wakeup.wake();
+
     for (const [address, { stop }] of this.#byAddress) {
       if (members.some((member) => member.address === address)) continue;
       stop.abort();
       this.#byAddress.delete(address);
     }
+
     for (const member of members.filter(({ address }) => !this.#byAddress.has(address))) {
       const probed: Probed = { stop: new AbortController(), wakeup: new Wakeup(), health: undefined };
       this.#byAddress.set(member.address, probed);

@@ -9,23 +9,23 @@ import { find, isWriteConflict, write } from './objects.js';
 export class ObjectRestorer {
   readonly #client: ApiClient;
   readonly #isEnabled: () => boolean;
-  readonly #current: (object: KubernetesObject) => KubernetesObject;
+  readonly #regenerate: (object: KubernetesObject) => KubernetesObject;
   readonly #watched: ReadonlyMap<KubernetesObject, Informer<KubernetesObject>>;
   readonly #wakeup = new Wakeup();
   /** The last error of each object, so that it is logged once. */
   readonly #failures = new Map<KubernetesObject, string>();
 
-  /** @param current generates one of the objects again, because the CAs in it may have changed */
+  /** @param regenerate generates one of the objects again, because the CAs in it may have changed */
   constructor(
     client: ApiClient,
     informers: InformerFactory,
     objects: readonly KubernetesObject[],
     isEnabled: () => boolean,
-    current: (object: KubernetesObject) => KubernetesObject,
+    regenerate: (object: KubernetesObject) => KubernetesObject,
   ) {
     this.#client = client;
     this.#isEnabled = isEnabled;
-    this.#current = current;
+    this.#regenerate = regenerate;
     this.#watched = new Map(
       objects.map((object) => {
         const { name, namespace } = object.metadata;
@@ -54,7 +54,7 @@ export class ObjectRestorer {
     const signal = AbortSignal.timeout(writeTimeoutMs);
     try {
       if ((await find(client, object, signal)) !== undefined) return;
-      await write(client, this.#current(object), undefined, signal);
+      await write(client, this.#regenerate(object), undefined, signal);
       this.#failures.delete(object);
       client.log.info(described, 'created a missing object of an add-on');
     } catch (error) {

@@ -39,8 +39,10 @@ async function create(client: ApiClient, object: KubernetesObject, signal: Abort
     await client.resource(resourceTypeOf(object)).create(object, { signal });
   } catch (error) {
     // The API reports a Service that already exists as Invalid, because its own cluster IP or node port is allocated.
-    const existing = object.kind === 'Service' && hasReason(error, 'Invalid') && (await find(client, object, signal));
-    throw existing ? statusErrors.alreadyExists({ group: '', resource: 'services' }, existing.metadata.name) : error;
+    if (object.kind !== 'Service' || !hasReason(error, 'Invalid')) throw error;
+    const existing = await find(client, object, signal);
+    if (existing === undefined) throw error;
+    throw statusErrors.alreadyExists({ group: '', resource: 'services' }, existing.metadata.name);
   }
 }
 

@@ -57,7 +57,8 @@ export function watchPlacement(hosts: Hosts, informers: InformerFactory, clock: 
       if (!hosts.isEnabled(name)) return [];
       if (name === 'gateway' && hasFixedGateways()) return hosts.fixed(name);
       if (name === 'gateway') return gatewayNodes(hosts.candidates(), slices.get(`${addonNamespace}/gateway`), clock.wallMs());
-      // A slice has one port, so a node that has not followed a change of it uses the DNS servers of the others.
+
+      // A slice has one DNS port. A node that is still on another port is omitted, and uses the other nodes' DNS servers.
       const hasDnsPort = ({ node }: Candidate) => networkOfNode(node).dnsPort === hosts.dnsPort();
       if (name === 'dns' && !hosts.hasOlderManager()) return dnsNodes(hosts.candidates().filter(hasDnsPort));
       return hosts.fixed(name).map(({ name: _, ...unnamed }) => unnamed);
@@ -114,25 +115,30 @@ export function joinedHosts(cluster: Cluster, informers: InformerFactory): Hosts
       return [...members.values()];
     },
     candidates() {
-      const ofServers = serverAddresses();
+      const apiAddresses = serverAddresses();
       const byAddress = new Map<string, Candidate>();
-      for (const node of nodes.list().toSorted((a, b) => compareText(ageOf(a), ageOf(b)))) {
+      for (const node of nodes.list().toSorted((a, b) => compareText(creationKey(a), creationKey(b)))) {
         const address = addressOf(node);
-        if (address === undefined || isOlder(node) !== false) continue;
-        // A machine that joined again under another name leaves a Node with its address behind.
-        if (byAddress.has(address) && (isReady(byAddress.get(address)?.node) || !isReady(node))) continue;
-        const isControlPlane = isLabelledControlPlane(node) || ofServers.includes(address);
+        if (address === undefined || predatesPlacement(node) !== false) continue;
+
+        // A machine that joined again under another name leaves a Node with its address behind. Of two Nodes with one
+        // address, the older is kept, unless only the newer is ready.
+        const earlier = byAddress.get(address);
+        if (earlier !== undefined && (isReady(earlier.node) || !isReady(node))) continue;
+
+        const isControlPlane = isLabelledControlPlane(node) || apiAddresses.includes(address);
         byAddress.set(address, { address, name: node.metadata.name, node, isControlPlane });
       }
       return [...byAddress.values()];
     },
     dnsPort: () =>
       parseNetworkSettings(settings.list()[0]?.data?.[networkKey])?.dnsPort ?? cluster.dnsPort ?? formerNetwork.dnsPort,
-    hasOlderManager: () => nodes.list().some((node) => isLabelledControlPlane(node) && isOlder(node) === true),
+    hasOlderManager: () => nodes.list().some((node) => isLabelledControlPlane(node) && predatesPlacement(node) === true),
   };
 }
 
-function ageOf({ metadata }: Persisted<Node>): string {
+/** Sorts nodes oldest first, then by name. */
+function creationKey({ metadata }: Persisted<Node>): string {
   return `${metadata.creationTimestamp} ${metadata.name}`;
 }
 
@@ -142,8 +148,11 @@ function addressOf(node: Node): string | undefined {
   return internalAddresses(node).find(isUsable);
 }
 
-/** @returns undefined if the kubelet is not Flotilla's, or has not reported yet */
-function isOlder({ status }: Node): boolean | undefined {
+/**
+ * Whether a node runs a release before `firstRelease`.
+ * @returns undefined if the kubelet is not Flotilla's, or has not reported yet
+ */
+function predatesPlacement({ status }: Node): boolean | undefined {
   const version = flotillaVersionIn(status?.nodeInfo?.kubeletVersion ?? '');
   return version === undefined ? undefined : isOlderVersion(version, firstRelease);
 }

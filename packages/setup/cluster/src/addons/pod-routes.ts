@@ -14,13 +14,15 @@ export function planPodRoutes(
   cluster: Pick<Cluster, 'nodes' | 'clusterCidr'>,
   nodes: readonly Node[],
 ): ReadonlyMap<string, string> {
-  const all = cidrOf(cluster.clusterCidr);
+  const clusterCidr = cidrOf(cluster.clusterCidr);
   const routes = new Map<string, string>();
   for (const { metadata, spec } of nodes) {
     const host = cluster.nodes.find(({ name }) => name === metadata.name);
     const pods = parseCidr(spec?.podCIDR ?? '');
-    if (host !== undefined && pods !== undefined && pods.prefix >= all.prefix && cidrContains(all, pods))
-      routes.set(cidrText(networkOf(pods)), host.address);
+    if (host === undefined || pods === undefined) continue;
+
+    const isInCluster = pods.prefix >= clusterCidr.prefix && cidrContains(clusterCidr, pods);
+    if (isInCluster) routes.set(cidrText(networkOf(pods)), host.address);
   }
   return routes;
 }
@@ -37,6 +39,7 @@ export function podRoutes(
   const nodes = informers.informer(resourceTypes.nodes);
   const wakeup = new Wakeup();
   nodes.addHandler({ added: wakeup.wake, updated: wakeup.wake });
+
   const applied = new Map<string, string>();
   const apply = async (pods: string, via: string): Promise<boolean> => {
     try {
@@ -48,6 +51,7 @@ export function podRoutes(
       return false;
     }
   };
+
   return {
     async run(signal) {
       while (!signal.aborted) {

@@ -30,16 +30,16 @@ export const rethrow: OnInvalid = (error) => {
  * @throws ConfigError with kubectl's message
  */
 export function readManifests(path: string, warn?: Warn, onInvalid: OnInvalid = rethrow): KubernetesObject[] {
+  const source = path === '-' ? 'STDIN' : path;
   let text: string;
   try {
     text = decodeYaml(readFileSync(path === '-' ? 0 : path));
   } catch (error) {
     const isMissing = error instanceof Error && 'code' in error && error.code === 'ENOENT';
-    throw new ConfigError(
-      isMissing ? `the path "${path}" does not exist` : `error reading ${path === '-' ? 'STDIN' : path}: ${errorMessage(error)}`,
-    );
+    if (isMissing) throw new ConfigError(`the path "${path}" does not exist`);
+    throw new ConfigError(`error reading ${source}: ${errorMessage(error)}`);
   }
-  return parseManifests(text, path === '-' ? 'STDIN' : path, warn, onInvalid);
+  return parseManifests(text, source, warn, onInvalid);
 }
 
 /**
