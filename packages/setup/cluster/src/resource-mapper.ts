@@ -5,9 +5,9 @@ import { ConfigError } from '@flotilla/process';
 const discoveryTimeoutMs = 30_000;
 
 /**
+ * Returns a function that finds the resource of a manifest's object, or throws a ConfigError with kubectl's message.
+ * It requests each group version once, and again only for a kind that is missing: an earlier object may have been its CRD.
  * @param signal replaces the timeout of discovery requests
- * @returns a function that finds the resource of a manifest's object, and throws a ConfigError with kubectl's message if there is none.
- *   It requests each group version once, and again only for a kind that is missing: an earlier object may have been its CRD.
  */
 export function resourceMapper(client: ApiClient, signal?: AbortSignal): (object: KubernetesObject) => Promise<ServedResource> {
   const cache = new Map<string, readonly ServedResource[]>();
@@ -16,6 +16,7 @@ export function resourceMapper(client: ApiClient, signal?: AbortSignal): (object
     const [, group = '', version] = /^(?:([a-z0-9][-a-z0-9.]*)\/)?([a-z0-9][-a-z0-9]*)$/.exec(apiVersion) ?? [];
     if (cached() === undefined && version !== undefined)
       cache.set(apiVersion, await discoverVersion(client, group, version, signal ?? AbortSignal.timeout(discoveryTimeoutMs)));
+
     const resource = cached();
     if (resource === undefined)
       throw new ConfigError(`no matches for kind "${kind}" in version "${apiVersion}"; ensure CRDs are installed first`);

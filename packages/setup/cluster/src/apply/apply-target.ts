@@ -7,7 +7,7 @@ import { appliedEarlier, lastAppliedAnnotation, withLastApplied } from './last-a
 import { handedOver } from './server-side-applied.js';
 import type { Target } from './target.js';
 
-/** kubectl's own, because `kubectl apply --server-side` takes over the fields of only one client-side manager. */
+/** kubectl's own field manager, because `kubectl apply --server-side` takes over the fields of only one client-side manager. */
 const fieldManager = 'kubectl-client-side-apply';
 
 export interface ApplyOptions {
@@ -55,14 +55,15 @@ async function applyOnce(client: ApiClient, target: Target, options: ApplyOption
 
   const warnings: string[] = [];
   const onWarning = (text: string) => warnings.push(text);
-  const write = { namespace, signal, dryRun, fieldManager, fieldValidation: 'Strict', onWarning } as const;
+  const writeOptions = { namespace, signal, dryRun, fieldManager, fieldValidation: 'Strict', onWarning } as const;
+
   // A manifest that was saved from a cluster has managedFields, which would overwrite the server's.
   const { managedFields: _, ...metadata } = object.metadata;
   const desired = withLastApplied({ ...object, metadata });
   if (before === undefined) {
     const { resourceVersion: _version, ...newMetadata } = desired.metadata;
     // The cast is safe, because only fields whose value is null are removed.
-    const after = await resource.create(withoutNulls({ ...desired, metadata: newMetadata }) as KubernetesObject, write);
+    const after = await resource.create(withoutNulls({ ...desired, metadata: newMetadata }) as KubernetesObject, writeOptions);
     return { before, after, outcome: 'created', warnings };
   }
 
@@ -74,7 +75,7 @@ async function applyOnce(client: ApiClient, target: Target, options: ApplyOption
   const managedFields = handedOver(before);
   if (managedFields !== undefined && isRecord(patch['metadata'])) patch['metadata']['managedFields'] = managedFields;
   if (options.keepsReplicas && isRecord(patch['spec'])) delete patch['spec']['replicas'];
-  const after = await resource.patch(name, patch, { ...write, type: model === undefined ? 'merge' : 'strategic' });
+  const after = await resource.patch(name, patch, { ...writeOptions, type: model === undefined ? 'merge' : 'strategic' });
 
   if (after.metadata.deletionTimestamp !== undefined)
     warnings.push(`${object.kind} "${name}" is currently being deleted; apply it again when it is gone`);

@@ -4,7 +4,7 @@ import { serverSideApplied } from './server-side-applied.js';
 
 export const lastAppliedAnnotation = 'kubectl.kubernetes.io/last-applied-configuration';
 
-/** Kubernetes limits an object's annotations to 256 KiB. The rest is left for those that others add. */
+/** Kubernetes limits an object's annotations to 256 KiB. The remaining 16 KiB are left for annotations that others add. */
 const annotationsBytesMax = 240 * 1024;
 /** Metadata that a manifest has if it was saved from a cluster. Only the server sets or removes it. */
 const serverMetadata = ['creationTimestamp', 'generation', 'managedFields', 'resourceVersion', 'selfLink', 'uid'];
@@ -12,8 +12,8 @@ const serverMetadata = ['creationTimestamp', 'generation', 'managedFields', 'res
 type Fields = Record<string, unknown>;
 
 /**
- * Adds the annotation from which the next apply, ours or kubectl's, learns which fields it must remove. That needs only keys, so
- * the values of a Secret are left out, as are those of an object that is too large for the annotation.
+ * Adds the annotation from which the next apply, Flotilla's or kubectl's, learns which fields it must remove. That needs only
+ * keys, so the values of a Secret are omitted, as are those of an object that is too large for the annotation.
  */
 export function withLastApplied(object: KubernetesObject): KubernetesObject {
   const { [lastAppliedAnnotation]: _, ...annotations } = object.metadata.annotations ?? {};

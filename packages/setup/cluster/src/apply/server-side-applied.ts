@@ -1,6 +1,9 @@
 import { equalJson, isRecord, type KubernetesObject, type ManagedFieldsEntry, parseJson } from '@flotilla/api';
 
-/** `kubectl apply --server-side`, and `flotilla apply` up to release 0.8 and the test cluster. Others' fields are not ours to remove. */
+/**
+ * The field managers whose fields an apply may remove; those of other managers must stay. `kubectl` is that of
+ * `kubectl apply --server-side`. `flotilla` is that of `flotilla apply` up to release 0.8, and of the test cluster.
+ */
 const managers = ['kubectl', 'flotilla'];
 
 /** Returns the parts of an object that were applied on the server side, according to its managedFields. */
@@ -28,6 +31,7 @@ export function handedOver(live: KubernetesObject): readonly ManagedFieldsEntry[
 }
 
 /**
+ * Returns the part of a value that one manager owns.
  * @param owned a set in the FieldsV1 format, whose keys are `f:FIELD`, `k:KEYS_OF_A_LIST_ITEM`, `v:VALUE_OF_A_LIST_ITEM` and `.`
  * @param others the sets of the other managers at the same path
  */
@@ -35,7 +39,8 @@ function extract(value: unknown, owned: unknown, others: readonly unknown[]): un
   const members = membersOf(owned);
   if (members.length === 0) {
     // The value is owned as a whole, like a Service's selector, unless it was applied empty and others have added to it.
-    return others.some((set) => membersOf(set).length > 0) ? {} : value;
+    const haveOthersAdded = others.some((set) => membersOf(set).length > 0);
+    return haveOthersAdded ? {} : value;
   }
 
   const below = (key: string) => others.map((set) => (isRecord(set) ? set[key] : undefined));

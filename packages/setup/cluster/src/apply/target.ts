@@ -24,6 +24,7 @@ export function targetOf({ object, source }: Manifest, type: ResourceNames, sele
   if (!name) throw new ConfigError(`a ${object.kind} in ${source} has no metadata.name: resource name may not be empty`);
   if (typeof name !== 'string' || typeof (written ?? '') !== 'string')
     throw new ConfigError(`the name and namespace of ${object.kind} ${name} in ${source} must be strings; put them in quotes`);
+
   if (!type.namespaced) return { object: { ...object, metadata }, source, type, name, namespace: undefined };
 
   if (written && selection.namespace && written !== selection.namespace) {

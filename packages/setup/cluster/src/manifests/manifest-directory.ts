@@ -46,7 +46,9 @@ export class ManifestDirectory {
       const version = versionOf(path);
       const progress = known?.version === version ? known : { version, error: known?.error, failures: 0, dueMs: 0 };
       this.#files.set(path, progress);
-      if (progress === known && known.dueMs <= this.#clock.monotonicMs()) await this.#applyFile(path, known, apply);
+
+      const isUnchanged = progress === known;
+      if (isUnchanged && progress.dueMs <= this.#clock.monotonicMs()) await this.#applyFile(path, progress, apply);
     }
   }
 
@@ -55,7 +57,9 @@ export class ManifestDirectory {
     if (error === undefined) this.#log.info({ path }, 'applied a manifest');
     else if (error !== progress.error) this.#log.warn({ path, error }, 'failed to apply a manifest; retrying');
     progress.error = error;
-    const delayMs = Math.min(retryMs.last, retryMs.first * 2 ** progress.failures++);
+
+    const delayMs = Math.min(retryMs.last, retryMs.first * 2 ** progress.failures);
+    progress.failures++;
     progress.dueMs = error === undefined ? Number.POSITIVE_INFINITY : this.#clock.monotonicMs() + delayMs;
   }
 
@@ -64,6 +68,7 @@ export class ManifestDirectory {
     const stats = statSync(path);
     if (!stats.isFile() || stats.size > manifestBytesMax)
       return `it must be a regular file of at most ${manifestBytesMax / 2 ** 20} MiB`;
+
     progress.pending ??= readManifests(path, (warning) => this.#log.warn({}, warning));
     const rejected = new Map<KubernetesObject, string>();
     for (const object of progress.pending) {
@@ -73,6 +78,7 @@ export class ManifestDirectory {
         rejected.set(object, `${object.kind} "${object.metadata.name ?? ''}": ${error.message}`);
       });
     }
+
     progress.pending = [...rejected.keys()];
     return [...rejected.values()][0];
   }
