@@ -81,7 +81,10 @@ function storeCertificates(members: readonly Host[]): Named[] {
   ];
   for (const { name, address, outside = address } of members) {
     const hosts = [...new Set([name, 'localhost', address, outside, '127.0.0.1'])];
-    named.push([certificateNames.store(name), both(name, hosts)], [certificateNames.storePeer(name), both(name, hosts)]);
+    named.push(
+      [certificateNames.store(name), serverAndClient(name, hosts)],
+      [certificateNames.storePeer(name), serverAndClient(name, hosts)],
+    );
   }
   return named;
 }
@@ -116,21 +119,15 @@ function clusterCertificates(cluster: Cluster): Named[] {
   }
 
   const metricsHosts = [...new Set([...cluster.controlPlanes, ...addonHosts(cluster, 'metrics')])];
-  if (cluster.dnsAddress !== undefined)
+  if (cluster.dnsAddress !== undefined) {
+    const metricsAddresses = metricsHosts.flatMap(({ address, outside = address }) => [...new Set([address, outside])]);
+    const gatewayHosts = ['localhost', '*.localhost', '127.0.0.1', ...cluster.nodes.map(({ address }) => address)];
     named.push(
-      [
-        certificateNames.metrics,
-        server('metrics-server', [
-          ...metricsServiceNames,
-          ...metricsHosts.flatMap(({ address, outside = address }) => [...new Set([address, outside])]),
-        ]),
-      ],
+      [certificateNames.metrics, server('metrics-server', [...metricsServiceNames, ...metricsAddresses])],
       [certificateNames.metricsClient, client('system:metrics-server')],
-      [
-        certificateNames.gateway,
-        server('gateway', ['localhost', '*.localhost', '127.0.0.1', ...cluster.nodes.map(({ address }) => address)]),
-      ],
+      [certificateNames.gateway, server('gateway', gatewayHosts)],
     );
+  }
 
   for (const { name, address, outside = address } of cluster.nodes) {
     named.push([certificateNames.kubelet(name), server(`system:node:${name}`, [...new Set([name, address, outside])])]);
@@ -196,7 +193,7 @@ function server(commonName: string, hosts: readonly string[]): CertificateReques
   return { commonName, hosts, usages: ['server'], validDays: certificateDays };
 }
 
-function both(commonName: string, hosts: readonly string[]): CertificateRequest {
+function serverAndClient(commonName: string, hosts: readonly string[]): CertificateRequest {
   return { ...server(commonName, hosts), usages: ['server', 'client'] };
 }
 
@@ -212,17 +209,20 @@ class Writer {
   written = 0;
   readonly #folder: string;
   readonly #nowMs: number;
-  readonly #all: boolean;
+  readonly #renewsAll: boolean;
   /** Makes the names in kubeconfigs unique, so that those of several clusters can be merged. */
   readonly #suffix: string;
   readonly #clusterName: string | undefined;
-  /** By the CA's common name. Sent with its certificates, for peers that trust only its predecessor. */
+  /**
+   * Each CA's cross-certificate, by the CA's common name. It is appended to the certificates that the CA issues, for peers
+   * that trust only the CA's predecessor.
+   */
   readonly #crossCertificates = new Map<string, string | undefined>();
 
   constructor(folder: string, nowMs: number, all: boolean, { instance, clusterName }: Pick<Cluster, 'instance' | 'clusterName'>) {
     this.#folder = folder;
     this.#nowMs = nowMs;
-    this.#all = all;
+    this.#renewsAll = all;
     this.#suffix = instance === undefined ? '' : `-${instance.name}`;
     this.#clusterName = clusterName;
   }
@@ -261,6 +261,7 @@ class Writer {
   async certificate(authority: CertificateAuthority, name: string, request: CertificateRequest): Promise<void> {
     const existing = this.#readPair(name);
     if (existing !== undefined && (await this.#lasts(authority, existing.cert)) && covers(existing.cert, request)) return;
+
     const { cert, key } = await authority.issue(request, this.#nowMs, await this.#keptPeriod(authority, existing?.cert ?? ''));
     this.#writePair(name, { cert: cert + (this.#crossCertificates.get(authority.commonName) ?? ''), key });
   }
@@ -300,9 +301,13 @@ class Writer {
     this.#write(`${name}.pub`, pair.publicKey);
   }
 
+  /** Whether a certificate can be kept, instead of being renewed now. */
   async #lasts(authority: CertificateAuthority, cert: string): Promise<boolean> {
+    if (this.#renewsAll) return false;
+
     // A certificate that cannot be parsed is replaced.
-    if (this.#all || (await authority.validUntilMs(cert, this.#nowMs).catch(() => undefined)) === undefined) return false;
+    const validUntilMs = await authority.validUntilMs(cert, this.#nowMs).catch(() => undefined);
+    if (validUntilMs === undefined) return false;
 
     const { validFrom, validTo } = new X509Certificate(cert);
     return !needsRenewal({ validFromMs: Date.parse(validFrom), validUntilMs: Date.parse(validTo) }, this.#nowMs);
@@ -315,7 +320,7 @@ class Writer {
 
     const validFromMs = Date.parse(new X509Certificate(cert).validFrom);
     const isValidNow = validFromMs <= this.#nowMs && this.#nowMs < untilMs;
-    if (this.#all && isValidNow) return undefined;
+    if (this.#renewsAll && isValidNow) return undefined;
     // One day more than a lifetime covers the backdating of its start.
     return { fromMs: Math.max(validFromMs, untilMs - (certificateDays + 1) * dayMs), untilMs };
   }

@@ -24,9 +24,11 @@ export async function ensureStatePki(state: StateDir, cluster: Cluster, nowMs: n
 async function writeStatePki(state: StateDir, cluster: Cluster, nowMs: number, all: boolean): Promise<number> {
   ensureStateSecrets(state);
   completeKeyPairs(state.pki);
+
   const source = join(state.pki, adminKubeconfigName(cluster));
   const formerContext = pathExists(source) ? valueInKubeconfig(readFileSync(source, 'utf8'), 'current-context') : '';
   const written = await ensureClusterPki(state.pki, cluster, nowMs, all);
+
   const own = readKubeconfigFile(source);
   const isRenamed = formerContext !== '' && formerContext !== own['current-context'];
   setAsideIfDamaged(state.kubeconfig);

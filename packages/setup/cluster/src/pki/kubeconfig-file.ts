@@ -17,7 +17,7 @@ export interface KubeconfigFile extends Fields {
   readonly 'current-context'?: string;
 }
 
-/** kubectl holds its lock for one write. An older one was left by a killed process. */
+/** kubectl holds its lock for one write, so a lock that lasts longer than this was left by a killed process. */
 const lockWaitMs = 3_000;
 const lockPollMs = 50;
 
@@ -45,6 +45,7 @@ export function readKubeconfigFile(path: string): KubeconfigFile {
 export async function editKubeconfigFile(path: string, change: (file: KubeconfigFile) => KubeconfigFile): Promise<void> {
   const before = readKubeconfigFile(path);
   if (isDeepStrictEqual(change(before), before)) return;
+
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
   const unlock = await lock(`${path}.lock`);
   try {
@@ -60,6 +61,7 @@ export async function editKubeconfigFile(path: string, change: (file: Kubeconfig
   }
 }
 
+/** Returns a function that releases the lock. After `lockWaitMs`, it returns without the lock, and that function does nothing. */
 async function lock(path: string): Promise<() => void> {
   for (let waitedMs = 0; waitedMs < lockWaitMs; waitedMs += lockPollMs) {
     try {
@@ -117,6 +119,7 @@ export interface ClusterEntry {
 export function clusterEntry(file: KubeconfigFile, name: unknown, path: string): ClusterEntry | undefined {
   const cluster = file.clusters.find((entry) => entry.name === name)?.cluster;
   if (cluster === undefined || cluster === null) return undefined;
+
   const caFile = resolve(dirname(path), String(cluster['certificate-authority'] ?? ''));
   const data = Buffer.from(String(cluster['certificate-authority-data'] ?? ''), 'base64').toString();
   const isFile = data === '' && statSync(caFile, { throwIfNoEntry: false })?.isFile() === true;

@@ -47,7 +47,7 @@ export async function removeContext(source: string, merged: MergedContext): Prom
   return isFound;
 }
 
-/** Whether the entries of a name are this cluster's, or those of a deleted Flotilla cluster whose address it has taken. */
+/** Whether the entries with this name belong to this cluster, or to a deleted Flotilla cluster that had the same address. */
 function isOwn(file: KubeconfigFile, source: string, { path, name }: MergedContext): boolean {
   const own = clusterEntry(renamed(source, name), name, source);
   const found = [clusterEntry(file, name, path), clusterOfContext(file, name, path)].filter((entry) => entry !== undefined);
@@ -68,12 +68,13 @@ function renamed(source: string, name: string): KubeconfigFile {
 
 const recordFile = ({ root }: StateDir) => join(root, 'merged-contexts.json');
 
-/** The contexts that were merged from a state directory. A copy of the directory leaves them to its original. */
+/** The contexts that were merged from a state directory. A copy of the directory has none while the original exists. */
 export function mergedContexts(state: StateDir): readonly MergedContext[] {
   if (!pathExists(recordFile(state))) return [];
   const { root, contexts } = JSON.parse(readFileSync(recordFile(state), 'utf8'));
   try {
-    return root === state.root || !pathExists(root) ? contexts : [];
+    const isCopy = root !== state.root && pathExists(root);
+    return isCopy ? [] : contexts;
   } catch (error) {
     return ignoreCodes('EACCES')(error) ?? []; // The original belongs to another user.
   }
@@ -83,7 +84,7 @@ export function saveMergedContexts(state: StateDir, contexts: readonly MergedCon
   writePrivate(recordFile(state), JSON.stringify({ root: state.root, contexts }));
 }
 
-/** Gives the merged contexts that still exist the current address and credentials. A file that fails gets a warning. */
+/** Gives the merged contexts that still exist the current address and credentials. A failure only prints a warning. */
 export async function refreshMergedContexts(state: StateDir, source: string): Promise<void> {
   for (const merged of mergedContexts(state)) {
     const refresh = (file: KubeconfigFile) =>

@@ -18,12 +18,14 @@ export async function createNextKeys(pki: string, cas: readonly string[], nowMs:
   const read = (name: string) => readFileSync(join(pki, name), 'utf8');
   const { privateKey, publicKey } = await createSigningKey();
   const files: Record<string, string> = { 'sa.key': privateKey, 'sa.pub': publicKey };
+
   for (const name of cas) {
     const current = await CertificateAuthority.load({ cert: read(`${name}.crt`), key: read(`${name}.key`) });
     if (current.commonName.split('@')[0] !== `flotilla-${name}`)
       throw new ConfigError(
         `cannot rotate ${join(pki, name)}.crt: it is your own CA, which Flotilla never replaces; issue its successor yourself${manualHint()}`,
       );
+
     // The subject is unique, because some TLS libraries look up an issuer by its name alone.
     const { authority, pair } = await CertificateAuthority.create(
       `flotilla-${name}@${Math.floor(nowMs)}`,

@@ -9,8 +9,8 @@ import { writePrivate } from './write-private.js';
 
 /**
  * Creates the encryption configuration and the virtual IP's secret, if they are missing. A cluster is new until it has a
- * service account key. An older one gets what all its control planes derive alike, and what earlier releases use: no
- * encryption, and that key as the secret.
+ * service account key, and a new one gets random secrets. An existing cluster gets no encryption, and its service account key
+ * as the virtual IP's secret: earlier releases use these values, and all its control planes derive the same ones.
  */
 export function ensureSharedSecrets(pki: string): void {
   const signingKey = join(pki, 'sa.key');
@@ -32,6 +32,7 @@ export function ensureStateSecrets({ root, pki }: StateDir): void {
   const spare = join(root, `${keyFileNames.encryptionConfig}.spare`);
   const saved = pathExists(spare) ? readFileSync(spare, 'utf8') : undefined;
   if (saved !== undefined && !pathExists(inUse)) writePrivate(inUse, saved);
+
   ensureSharedSecrets(pki);
   const text = readFileSync(inUse, 'utf8');
   if (text !== saved) writePrivate(spare, text);
