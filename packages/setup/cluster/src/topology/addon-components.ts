@@ -12,16 +12,17 @@ export const addonPorts = { dnsHealth: 9_153, gatewayHealth: 10_252, metrics: 4_
 /** Cluster DNS; pods reach it by a Service. */
 export function dns({ cluster, paths, member }: Plan, host: Host, index?: number): ProcessSpec {
   const healthPort = addonPorts.dnsHealth;
-  const address = `${host.address}:${cluster.dnsPort ?? 53}`;
+  const port = cluster.dnsPort ?? 53;
+  const address = `${host.address}:${port}`;
   const args = [
     `--kubeconfig=${join(paths.pki, kubeconfigNames.proxy(host.name))}`,
     `--bind-address=${host.address}`,
-    ...((cluster.dnsPort ?? 53) === 53 ? [] : [`--port=${cluster.dnsPort}`]),
+    ...(port === 53 ? [] : [`--port=${port}`]),
     `--healthz-port=${healthPort}`,
     ...(cluster.dnsDomain === undefined ? [] : [`--cluster-domain=${cluster.dnsDomain}`]),
-    // A machine's address may be public.
+    // Restrict the clients on a machine, because its address may be public.
     ...(member === undefined ? [] : [`--client-cidrs=${cluster.clusterCidr}`]),
-    // Under Compose, that file names the cluster's DNS servers.
+    // Not under Compose, where that resolv.conf names the cluster's own DNS servers.
     ...(paths.resolvConf === undefined || cluster.compose !== undefined ? [] : [`--resolv-conf=${paths.resolvConf}`]),
     ...(paths.machineAddress === undefined ? [] : [`--machine-address-file=${paths.machineAddress}`]),
   ];
@@ -112,8 +113,9 @@ export function dashboard({ cluster, paths, dashboardAddress: address }: Plan): 
 /**
  * The process that forwards this machine's ports to the hosts simulated in Linux namespaces. It runs on the
  * bridge that connects them.
+ * @param fixedForwards the ports that it always forwards, each as `outside=inside`
  */
-export function portForwarder({ cluster, paths }: Plan, always: readonly string[]): ProcessSpec {
+export function portForwarder({ cluster, paths }: Plan, fixedForwards: readonly string[]): ProcessSpec {
   const { nodes, bridge } = cluster;
   const port = 10_254;
   const [node] = nodes;
@@ -122,7 +124,7 @@ export function portForwarder({ cluster, paths }: Plan, always: readonly string[
     `--bind-address=${bridge?.address}`,
     `--healthz-port=${port}`,
     `--any-node-address=${anyNodeAddress(cluster)}`,
-    `--doors=${always.join(',')}`,
+    `--doors=${fixedForwards.join(',')}`,
     `--nodes=${nodes.map(({ address, outside }) => `${outside}=${address}`).join(',')}`,
   ];
   const address = `${bridge?.address}:${port}`;

@@ -21,8 +21,10 @@ const k3sNames: ReadonlyMap<string, AddonName> = new Map([
 export function parseDisabledAddons(given: readonly string[] = []): readonly AddonName[] | undefined {
   if (given.length === 0) return undefined;
   if (given.length === 1 && given[0] === 'none') return [];
+
   const unknown = given.find((text) => !addonNames.some((name) => name === text));
   if (unknown === undefined) return addonNames.filter((name) => given.includes(name));
+
   const hint = k3sNames.has(unknown) ? `; did you mean "${k3sNames.get(unknown)}"?` : '';
   throw new ConfigError(`--disable: want "none" or a list of ${addonNames.join(', ')}, not "${unknown}"${hint}`);
 }

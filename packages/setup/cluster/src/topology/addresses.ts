@@ -25,7 +25,8 @@ export function parseCidr(text: string): Ipv4Range {
 
 /** The IPv4 address at an offset in the Service CIDR. */
 export function serviceAddress(cidrs: string, offset: number): string {
-  return addressAt(parseCidr(cidrs.replace(/,.*/, '')), offset);
+  const ipv4Cidr = cidrs.replace(/,.*/, '');
+  return addressAt(parseCidr(ipv4Cidr), offset);
 }
 
 export function isDualStack({ clusterCidr }: { readonly clusterCidr: string }): boolean {
@@ -56,6 +57,7 @@ type CidrFlag = readonly [flag: string, text: string];
 /** Global and unique local addresses. */
 const unicast = ['2000::/3', 'fc00::/7'].map(cidrOf);
 
+/** Checks both CIDRs of a flag, and returns the IPv6 one if there is any. */
 function ipv6CidrOf([flag, text]: CidrFlag, prefixMax: number): Cidr | undefined {
   const [first = '', second, ...more] = text.split(',');
   try {
@@ -63,6 +65,7 @@ function ipv6CidrOf([flag, text]: CidrFlag, prefixMax: number): Cidr | undefined
       throw new RangeError(`want an IPv4 CIDR, and for dual-stack an IPv6 CIDR after it, not "${text}"`);
     parseCidr(first);
     if (second === undefined) return undefined;
+
     const cidr = cidrOf(second);
     if (cidrText(cidr) !== second) throw new RangeError(`${second} has host bits or is not canonical; use ${cidrText(cidr)}`);
     if (!unicast.some((range) => cidrContains(range, cidr)))

@@ -166,7 +166,9 @@ export function namespaceCluster(options: NamespaceClusterOptions): Cluster {
   const inside = parseCidr(hostsCidr);
   const outside = parseCidr(options.outsideCidr);
   checkCidrs(['--cluster-cidr', options.clusterCidr], ['--service-cluster-ip-range', options.serviceCidr]);
+
   const half = outside.size / 2;
+  const lastSubnetOffset = outside.size - 256;
   const hosts = (prefix: string, count: number, first: number, outsideBase: number): Host[] =>
     Array.from({ length: count }, (_, i) => ({
       name: `${prefix}-${i + 1}`,
@@ -183,7 +185,7 @@ export function namespaceCluster(options: NamespaceClusterOptions): Cluster {
     apiHosts: ['localhost', loadbalancerHost],
     clusterCidr: options.clusterCidr,
     serviceCidr: options.serviceCidr,
-    loadBalancerAddresses: Array.from({ length: loadBalancersMax }, (_, i) => addressAt(outside, 2 * half - 256 + i + 1)),
+    loadBalancerAddresses: Array.from({ length: loadBalancersMax }, (_, i) => addressAt(outside, lastSubnetOffset + i + 1)),
     bridge: { name: 'hosts', address: addressAt(inside, firstOf.bridge), outside: addressAt(outside, half + 1) },
     dnsAddress: serviceAddress(options.serviceCidr, dnsOffset),
   };
@@ -232,7 +234,8 @@ export function outsideAddress({ address, outside }: Host): string {
  * created with `--name`.
  */
 export function anyNodeAddress({ instance, nodes: [first] }: Cluster): string {
-  return instance === undefined || first === undefined ? '127.0.0.1' : outsideAddress(first).replace(/\.1$/, '.2');
+  if (instance === undefined || first === undefined) return '127.0.0.1';
+  return outsideAddress(first).replace(/\.1$/, '.2');
 }
 
 /** The start of a Compose command that acts on this cluster and no other. */

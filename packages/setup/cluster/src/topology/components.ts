@@ -62,7 +62,7 @@ export function store(
     `--initial-cluster-token=${member?.token ?? cluster.name}`,
     '--auto-replace=true',
     '--auto-reclaim=true',
-    // It is outside `data`, which may be a disk of its own, and in a directory that the store's user can own.
+    // The members file is outside `data`, which may be a disk of its own. It is in a directory that the store's user can own.
     `--members-file=${join(dirname(paths.data), `${name}-members`, 'members.json')}`,
     // A Compose host keeps that file on the same volume as its data, and can lose both.
     ...(cluster.compose === undefined ? [] : ['--wait-for-all-members=true']),
@@ -94,10 +94,10 @@ export function store(
 /** Store members add spans to traces that API servers started, and start no traces themselves. */
 function storeTracingArgs({ tracing }: StatePaths, name: string): string[] {
   if (tracing === undefined) return [];
-  const flags = { address: tracing.endpoint, 'instance-id': name };
   return [
     '--enable-distributed-tracing=true',
-    ...Object.entries(flags).map(([flag, value]) => `--distributed-tracing-${flag}=${value}`),
+    `--distributed-tracing-address=${tracing.endpoint}`,
+    `--distributed-tracing-instance-id=${name}`,
   ];
 }
 
@@ -121,17 +121,16 @@ export function storeOf(
   certificateName: string,
   from: 'inside' | 'outside' = 'inside',
 ): ExternalStore {
-  const addressOf = ({ address, outside }: Host) => (from === 'outside' ? (outside ?? address) : address);
-  return (
-    cluster.externalStore ?? {
-      endpoints: (cluster.storeAddresses ?? cluster.controlPlanes.map(addressOf)).map(
-        (address) => `https://${address}:${componentPorts.storeClient}`,
-      ),
-      caFile: cert(paths, certificateNames.storeCa),
-      certFile: cert(paths, certificateName),
-      keyFile: key(paths, certificateName),
-    }
-  );
+  if (cluster.externalStore !== undefined) return cluster.externalStore;
+
+  const addressOf = (host: Host) => (from === 'outside' ? outsideAddress(host) : host.address);
+  const addresses = cluster.storeAddresses ?? cluster.controlPlanes.map(addressOf);
+  return {
+    endpoints: addresses.map((address) => `https://${address}:${componentPorts.storeClient}`),
+    caFile: cert(paths, certificateNames.storeCa),
+    certFile: cert(paths, certificateName),
+    keyFile: key(paths, certificateName),
+  };
 }
 
 function storeArgs({ endpoints, caFile, certFile, keyFile }: ExternalStore): string[] {
@@ -268,20 +267,20 @@ function reservedHosts(cluster: Cluster): readonly string[] {
 
 export function controllerManager({ cluster, paths }: Plan, host: Host, index?: number): ProcessSpec {
   const port = componentPorts.controllerManager;
+  const pool = cluster.dnsAddress === undefined ? [] : loadBalancerAddresses(cluster);
   const args = [
     ...electedArgs(paths, host, port, certificateNames.controllerManager(host.name), kubeconfigNames.controllerManager),
     '--allocate-node-cidrs=true',
     `--cluster-cidr=${cluster.clusterCidr}`,
     '--node-cidr-mask-size=24',
-    ...(cluster.dnsAddress === undefined || loadBalancerAddresses(cluster).length === 0
-      ? []
-      : [`--load-balancer-addresses=${loadBalancerAddresses(cluster).join(',')}`]),
+    ...(pool.length === 0 ? [] : [`--load-balancer-addresses=${pool.join(',')}`]),
     `--root-ca-file=${cert(paths, certificateNames.ca)}`,
     `--cluster-signing-cert-file=${cert(paths, certificateNames.ca)}`,
     `--cluster-signing-key-file=${key(paths, certificateNames.ca)}`,
     `--service-account-private-key-file=${join(paths.pki, 'sa.key')}`,
     `--reserved-serving-hosts=${reservedHosts(cluster).join(',')}`,
   ];
+
   const name = numberedName('controller-manager', index);
   const address = `${host.address}:${port}`;
   return {
@@ -321,6 +320,8 @@ export function kubelet({ cluster, paths, podNetwork, runtime, member }: Plan, h
   const name = numberedName('kubelet', index);
   const podsRootDir = join(paths.data, name);
   const certName = certificateNames.kubelet(host.name);
+  const isSimulatedHost = cluster.bridge !== undefined || cluster.compose !== undefined;
+  const sharesMachine = isSimulatedHost || host.address.startsWith('127.');
 
   const args = [
     `--kubeconfig=${join(paths.pki, kubeconfigNames.kubelet(host.name))}`,
@@ -342,8 +343,8 @@ export function kubelet({ cluster, paths, podNetwork, runtime, member }: Plan, h
     ...(member !== undefined && paths.data === '/var/lib/flotilla/data' ? ['--pod-logs-dir=/var/log/pods'] : []),
     // A local cluster shares the disk with other programs, so disk pressure must not evict pods.
     ...(member === undefined ? ['--eviction-hard=memory.available<100Mi'] : []),
-    ...(cluster.bridge === undefined && cluster.compose === undefined ? [] : [keepImagesFlag]),
-    ...((cluster.bridge ?? cluster.compose) !== undefined || host.address.startsWith('127.') ? ['--shared-machine'] : []),
+    ...(isSimulatedHost ? [keepImagesFlag] : []),
+    ...(sharesMachine ? ['--shared-machine'] : []),
     ...(cluster.privateHostPaths === undefined ? [] : [`--private-host-paths=${cluster.privateHostPaths.join()}`]),
     ...(paths.wayOut === undefined ? [] : [`--image-proxy=unix://${paths.wayOut}`]),
     ...(runtime === 'builtin' ? routedLoopbackArgs(cluster) : []),

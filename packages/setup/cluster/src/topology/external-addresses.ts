@@ -29,27 +29,30 @@ export function forwardedAddresses(cluster: Cluster, specs: readonly ProcessSpec
     hosts.flatMap((host) => (host?.outside === undefined ? [] : [[host.address, host.outside] as const])),
   );
   const doors = new Set<string>();
-  const dashboard = specs.find(({ component }) => component === 'dashboard')?.address.split(':')[1];
-  const portOf = (port: string): number | undefined => {
+  const dashboardPort = specs.find(({ component }) => component === 'dashboard')?.address.split(':')[1];
+
+  /** The port on 127.0.0.1 that forwards to a port of the load balancer's host. */
+  const forwardedPort = (port: string): number | undefined => {
     if (port === String(cluster.apiPort)) return ports.api;
-    return port === dashboard ? ports.dashboard : ports.stats;
+    return port === dashboardPort ? ports.dashboard : ports.stats;
   };
 
   /**
    * Records a port forward and returns its loopback `host:port`.
    * @param inside the target `host:port` in the cluster's network
    */
-  const through = (inside: string): string => {
+  const forward = (inside: string): string => {
     const [host = '', port = ''] = inside.split(':');
-    const own = outsideOf.get(host);
-    const free = Number(port) < freePortsFrom ? Number(port) + movedBy : port;
-    const outside = own === undefined ? `127.0.0.1:${portOf(port)}` : `${own}:${free}`;
+    const loopback = outsideOf.get(host);
+    const unprivilegedPort = Number(port) < freePortsFrom ? Number(port) + movedBy : port;
+    const outside = loopback === undefined ? `127.0.0.1:${forwardedPort(port)}` : `${loopback}:${unprivilegedPort}`;
     doors.add(`${outside}=${inside}`);
     return outside;
   };
-  const seen = specs.map((spec) => {
+
+  const forwarded = specs.map((spec) => {
     const [scheme = '', authority = ''] = spec.health.url.split('://');
-    return { ...spec, address: through(spec.address), health: { ...spec.health, url: `${scheme}://${through(authority)}` } };
+    return { ...spec, address: forward(spec.address), health: { ...spec.health, url: `${scheme}://${forward(authority)}` } };
   });
-  return { specs: seen, doors: [...doors] };
+  return { specs: forwarded, doors: [...doors] };
 }

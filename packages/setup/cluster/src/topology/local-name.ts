@@ -1,4 +1,7 @@
-/** Whether a name is below `.local`, which no DNS server should serve (RFC 6762). Only for these do machines add a line to /etc/hosts unasked. */
+/**
+ * Whether a name is below `.local`, which no DNS server should serve (RFC 6762). These are the only names that machines add to
+ * /etc/hosts automatically.
+ */
 export function isLocalName(name: string): boolean {
   return name.toLowerCase().endsWith('.local');
 }

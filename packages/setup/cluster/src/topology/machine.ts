@@ -138,6 +138,9 @@ export function dnsAddressOf({ serviceSubnet }: Pick<ClusterSettings, 'serviceSu
 export function clusterOf({ id, host, externalIp, controlPlane, settings, bindPort = apiserverPort }: Machine): Cluster {
   const endpoint = splitEndpoint(settings.controlPlaneEndpoint);
   const { externalStore, storeHosts, clusterName, dnsDomain, virtualIp } = settings;
+  const isEndpointName = isIP(endpoint.host) === 0;
+  const ingressAddress = isEndpointName ? (virtualIp ?? endpoint.host.toLowerCase()) : endpoint.host;
+
   return {
     ...(externalStore !== undefined && { externalStore }),
     ...(storeHosts !== undefined && { storeAddresses: storeHosts }),
@@ -159,7 +162,7 @@ export function clusterOf({ id, host, externalIp, controlPlane, settings, bindPo
     serviceCidr: settings.serviceSubnet,
     dnsAddress: dnsAddressOf(settings),
     loadBalancerAddresses: [],
-    ingressAddresses: [isIP(endpoint.host) === 0 ? (virtualIp ?? endpoint.host.toLowerCase()) : endpoint.host],
+    ingressAddresses: [ingressAddress],
   };
 }
 
@@ -201,18 +204,20 @@ export function machineProcesses(machine: Machine, paths: StatePaths): ProcessSp
   });
 }
 
+type Component = (plan: Plan, host: Host) => ProcessSpec;
+
 /** The components that run on a machine, in starting order. */
-function componentsOf(machine: Machine, plan: Plan): readonly ((plan: Plan, host: Host) => ProcessSpec)[] {
+function componentsOf(machine: Machine, plan: Plan): readonly Component[] {
   const { host, settings } = machine;
   const { virtualIp, loadBalancerAddresses: pool } = settings;
   const cloud = pool === undefined ? [] : [() => cloudControllerManager(plan, host, pool)];
   const balancer = virtualIp === undefined ? [] : [() => balancerOf(plan, host, virtualIp)];
-  const addons = [
-    ...(hasAddon(plan.cluster, 'dns') ? [machine.controlPlane ? dns : () => withPlacement(dns(plan, host))] : []),
-    ...(hasAddon(plan.cluster, 'metrics') && machine.controlPlane ? [metrics] : []),
-    ...(hasAddon(plan.cluster, 'gateway') ? [() => withPlacement(gateway(plan, host))] : []),
-  ];
   const controlPlane = [apiserver, ...balancer, controllerManager, ...cloud, scheduler];
+
+  const addons: Component[] = [];
+  if (hasAddon(plan.cluster, 'dns')) addons.push(machine.controlPlane ? dns : () => withPlacement(dns(plan, host)));
+  if (hasAddon(plan.cluster, 'metrics') && machine.controlPlane) addons.push(metrics);
+  if (hasAddon(plan.cluster, 'gateway')) addons.push(() => withPlacement(gateway(plan, host)));
 
   return [
     ...(hasStoreMember(machine) ? [store] : []),
@@ -262,28 +267,28 @@ function machineArgs(machine: Machine, { cluster, paths }: Plan): ExtraArgs {
 
 function machineKubeletArgs(machine: Machine, paths: StatePaths): readonly string[] {
   const { settings, taints, kubeletArgs } = machine;
-  return [
-    ...(settings.kubeletConfiguration === undefined ? [] : [`--config=${kubeletConfigFile(paths)}`]),
-    ...(sets(settings.kubeletConfiguration, 'staticPodPath', { evenEmpty: true })
-      ? []
-      : [`--pod-manifest-path=${staticPodPath}`]),
-    `--default-reserved-memory=${reservedMemory[machine.controlPlane ? 'controlPlane' : 'node']}`,
-    ...(taints.length === 0 ? [] : [`--register-with-taints=${taints.join(',')}`]),
-    ...(machine.externalIp === undefined ? [] : [`--node-external-ip=${machine.externalIp}`]),
-    ...(settings.network === undefined
-      ? []
-      : [`--pod-mtu-overhead=${settings.network.podRouting === 'vxlan' ? vxlan.overheadBytes : 0}`]),
-    ...kubeletArgs,
-  ];
+  const setsStaticPodPath = sets(settings.kubeletConfiguration, 'staticPodPath', { evenEmpty: true });
+
+  const args: string[] = [];
+  if (settings.kubeletConfiguration !== undefined) args.push(`--config=${kubeletConfigFile(paths)}`);
+  if (!setsStaticPodPath) args.push(`--pod-manifest-path=${staticPodPath}`);
+  args.push(`--default-reserved-memory=${reservedMemory[machine.controlPlane ? 'controlPlane' : 'node']}`);
+  if (taints.length > 0) args.push(`--register-with-taints=${taints.join(',')}`);
+  if (machine.externalIp !== undefined) args.push(`--node-external-ip=${machine.externalIp}`);
+  if (settings.network !== undefined) {
+    const overheadBytes = settings.network.podRouting === 'vxlan' ? vxlan.overheadBytes : 0;
+    args.push(`--pod-mtu-overhead=${overheadBytes}`);
+  }
+  return [...args, ...kubeletArgs];
 }
 
 /** The prefixes of default flags to omit, because they would override a field of the kubelet's or proxy's configuration file. */
 function supersededFlags(settings: ClusterSettings): readonly string[] {
-  return [
-    ...(sets(settings.kubeletConfiguration, 'clusterDNS') ? ['--cluster-dns='] : []),
-    ...(sets(settings.proxyConfiguration, 'mode') ? ['--proxy-mode='] : []),
-    ...(sets(settings.proxyConfiguration, 'nodePortAddresses') ? ['--nodeport-addresses='] : []),
-  ];
+  const prefixes: string[] = [];
+  if (sets(settings.kubeletConfiguration, 'clusterDNS')) prefixes.push('--cluster-dns=');
+  if (sets(settings.proxyConfiguration, 'mode')) prefixes.push('--proxy-mode=');
+  if (sets(settings.proxyConfiguration, 'nodePortAddresses')) prefixes.push('--nodeport-addresses=');
+  return prefixes;
 }
 
 /**

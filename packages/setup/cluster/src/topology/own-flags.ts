@@ -6,7 +6,10 @@ import { flagSections } from './settings.js';
 
 export { acceptedFlags, tokenRulesOf } from './owner-args.js';
 
-/** What becomes of the owner's value for a flag that Flotilla sets too. Any other text says why it must be Flotilla's. */
+/**
+ * What happens to the owner's value for a flag that Flotilla sets too: it `wins`, or is `merged` with Flotilla's. Any other text
+ * is the reason why the flag must keep Flotilla's value.
+ */
 type Rule = 'wins' | 'merged' | (string & {});
 
 const each = (rule: Rule, flags: string) => Object.fromEntries(flags.split(/\s+/).map((flag) => [flag, rule]));
@@ -15,7 +18,10 @@ const fixedCidr = 'a CIDR cannot change; to add IPv6, run "flotilla change cidrs
 const fixedDomain = 'the DNS domain is chosen when the cluster is created';
 const serving = 'bind-address tls-cert-file tls-private-key-file client-ca-file';
 
-/** By section of the settings. `change settings` refuses separately to move a daemon away from its name or data. */
+/**
+ * The rule for each flag that Flotilla sets, by section of the settings. `change settings` has a separate check that refuses
+ * to move a daemon away from its name or data.
+ */
 export const ownFlags: Readonly<Record<string, Readonly<Record<string, Rule>>>> = {
   etcdArgs: {
     ...each(
@@ -119,8 +125,9 @@ export function ineffectiveSettings(machine: Machine): readonly IneffectiveSetti
       if (key === 'kubeletArgs.config' && settings.kubeletConfiguration !== undefined)
         return { key, value, reason: 'that file replaces the settings under "kubelet"; keep only one of the two' };
 
-      const reason = Object.entries(ownFlags[section] ?? {}).find(([name]) => name === flag)?.[1] ?? 'wins';
-      return reason === 'wins' || reason === 'merged' || value === ownValue(component, flag) ? [] : { key, value, reason };
+      const rule = Object.entries(ownFlags[section] ?? {}).find(([name]) => name === flag)?.[1] ?? 'wins';
+      const isEffective = rule === 'wins' || rule === 'merged' || value === ownValue(component, flag);
+      return isEffective ? [] : { key, value, reason: rule };
     }),
   );
 
@@ -135,7 +142,7 @@ export function ineffectiveSettings(machine: Machine): readonly IneffectiveSetti
   return [...flags, ...fields];
 }
 
-/** Undefined for an empty value, which means the default. */
+/** The value at a dotted path of a configuration, as text. Undefined for an empty value, which means the default. */
 function fieldText(configuration: string, field: string): string | undefined {
   const value = field
     .split('.')

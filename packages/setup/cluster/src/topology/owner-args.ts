@@ -23,7 +23,7 @@ export function tokenRulesOf(args: readonly string[]): Readonly<Record<'issuers'
 
 /** Adds the owner's flags to Flotilla's. A daemon takes the last value of a flag, and joins the values of a list. */
 export function withOwnerArgs(own: readonly string[], owners: readonly string[]): readonly string[] {
-  // The first pattern that names a controller decides on it.
+  // The owner's `--controllers` come first, because the first pattern that names a controller decides whether it runs.
   const controllers = owners.filter((arg) => isFlag(arg, 'controllers'));
   const others = owners.filter((arg) => !controllers.includes(arg));
   const isRepeated = (arg: string) => isFlag(arg, 'cluster-cidr') && owners.includes(arg);
@@ -33,10 +33,13 @@ export function withOwnerArgs(own: readonly string[], owners: readonly string[])
   const isTokenFlag = (arg: string) => tokenFlags.some((name) => isFlag(arg, name));
   if (!owners.some(isTokenFlag) || itemsOf(own, issuerFlag).length === 0) return args;
 
+  // The owner's issuer comes first, so it signs. Flotilla's and the accepted issuers follow, so their tokens stay valid.
   const issuers = new Set([...itemsOf([...owners, ...own], issuerFlag), ...itemsOf(owners, acceptedFlags.issuers)]);
   const merged = [...args.filter((arg) => !isTokenFlag(arg)), ...[...issuers].map((issuer) => `--${issuerFlag}=${issuer}`)];
+
   const { audiences } = tokenRulesOf(merged);
-  const earlier = itemsOf(owners, acceptedFlags.audiences).filter((audience) => !audiences.includes(audience));
-  if (earlier.length === 0) return merged;
-  return [...merged.filter((arg) => !isFlag(arg, audiencesFlag)), `--${audiencesFlag}=${[...audiences, ...earlier].join(',')}`];
+  const missingAudiences = itemsOf(owners, acceptedFlags.audiences).filter((audience) => !audiences.includes(audience));
+  if (missingAudiences.length === 0) return merged;
+  const audiencesArg = `--${audiencesFlag}=${[...audiences, ...missingAudiences].join(',')}`;
+  return [...merged.filter((arg) => !isFlag(arg, audiencesFlag)), audiencesArg];
 }

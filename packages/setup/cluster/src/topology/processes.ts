@@ -75,12 +75,14 @@ export function namespaceProcesses(
     runtime: 'builtin',
     quiet: true,
   };
+
+  // The forwarder's own address is among those that it forwards, so it is planned twice: first without any forwards.
   const planned = planProcesses(plan);
-  const always = [
+  const fixedForwards = [
     ...forwardedAddresses(cluster, [portForwarder(plan, []), ...planned], ports).doors,
     ...formerDnsAddresses(cluster),
   ];
-  const { specs } = forwardedAddresses(cluster, [portForwarder(plan, always), ...planned], ports);
+  const { specs } = forwardedAddresses(cluster, [portForwarder(plan, fixedForwards), ...planned], ports);
   return withExtraArgs([...specs, ...(ports.registry === undefined ? [] : [registry(paths, ports.registry)])], extraArgs);
 }
 
@@ -149,9 +151,10 @@ function planAddons(plan: Plan): ProcessSpec[] {
 
 /** Appends the flags that a user gave for each component, and drops the generated ones that they replace. */
 export function withExtraArgs(specs: readonly ProcessSpec[], extraArgs: ExtraArgs): ProcessSpec[] {
-  // A flag would override the threshold in the user's own KubeletConfiguration.
+  // `keepImagesFlag` would override the threshold in the user's own KubeletConfiguration.
   const hasKubeletConfig = extraArgs.kubelet?.some((arg) => /^--config(-dir)?(=|$)/.test(arg));
   const isKept = (arg: string) => (!hasKubeletConfig || arg !== keepImagesFlag) && !isReplacedEncryptionArg(arg, extraArgs);
+
   // `doors` is an alias of `port-forwarder`.
   const extra: ExtraArgs = {
     ...extraArgs,

@@ -11,9 +11,9 @@ export interface Assignment {
 export interface CopiedFile {
   /** As the owner wrote it. */
   readonly path: string;
-  /** Names this content. It is random, because it is published, and a hash would let readers guess at a secret. */
+  /** Identifies this content. It is random because it is published, and a hash would let readers test guesses at a secret. */
   readonly id: string;
-  /** Absent wherever the reader has no need of it. */
+  /** Omitted where the reader does not need it. */
   readonly content?: string | undefined;
 }
 
@@ -23,9 +23,9 @@ export interface SettingsProgress {
   readonly revision: number;
   /** The last version of the cluster's record that it has acted on. It ignores earlier ones. */
   readonly sequence: number;
-  /** An unfinished change that it has applied, and what takes that back. */
+  /** An unfinished change that it has applied, and the assignments that undo it. */
   readonly trial?: { readonly revision: number; readonly undo: readonly Assignment[] } | undefined;
-  /** Set while daemons restart with new settings: what restores those that worked. */
+  /** Set while daemons restart with new settings: the assignments that restore the settings that worked. */
   readonly fallback?: readonly Assignment[] | undefined;
 }
 
