@@ -3,7 +3,7 @@ import { pathExists } from '@flotilla/system';
 import { scratchDirectory } from './disks/survey.js';
 import type { StateDir } from './state-dir.js';
 
-/** On the disk of the volumes, unless the backup was prepared before they had one. */
+/** The directory is on the volumes' own disk, unless they have none, or had none when the backup was prepared. */
 function restoreDirectory(root: string): string {
   const usual = join(root, 'restore');
   return pathExists(usual) ? usual : join(scratchDirectory({ root }) ?? root, 'restore');

@@ -13,6 +13,7 @@ export async function openCluster(options: Readonly<Record<string, unknown>>): P
   const state = new StateDir(String(options['stateDir']));
   const saved = options['kubeconfig'] === undefined ? loadIfOurs(state) : undefined;
   const path = resolve(String(options['kubeconfig'] ?? defaultKubeconfig(state, saved)));
+
   // Only another cluster may be behind a proxy. A state directory's own cluster is on this machine's network.
   const usesProxyVariables = !path.startsWith(`${resolve(state.root)}/`);
   const context = options['context']?.toString();
@@ -20,10 +21,11 @@ export async function openCluster(options: Readonly<Record<string, unknown>>): P
     saved !== undefined && path === state.kubeconfig
       ? await loadOwn(state, saved)
       : await loadKubeconfig(path, { usesProxyVariables, ...(context !== undefined && { context }) });
+
   // On a control plane, add its own API server as a fallback, so that commands work while the control plane endpoint is down.
-  const own = saved?.machine?.controlPlane === true ? [apiUrl(saved.cluster)] : [];
+  const ownServers = saved?.machine?.controlPlane === true ? [apiUrl(saved.cluster)] : [];
   return new ApiClient({
-    connection: { ...connection, servers: [...new Set([...connection.servers, ...own])] },
+    connection: { ...connection, servers: [...new Set([...connection.servers, ...ownServers])] },
     clock: systemClock,
     random: systemRandom,
     log: silentLogger,
@@ -31,13 +33,17 @@ export async function openCluster(options: Readonly<Record<string, unknown>>): P
   });
 }
 
-/** Users export the state directory's kubeconfig, so its current context may be any cluster's. */
+/**
+ * Loads the connection to the state directory's own cluster. Users export that directory's kubeconfig, so its current
+ * context may be any cluster's. If the context has changed, the generated kubeconfig is used instead.
+ */
 async function loadOwn(state: StateDir, { cluster }: SavedCluster): Promise<ConnectionConfig> {
   const generated = join(state.pki, adminKubeconfigName(cluster));
   const contextOf = (path: string) => valueInKubeconfig(readFileSync(path, 'utf8'), 'current-context');
   if (!existsSync(generated) || contextOf(generated) === contextOf(state.kubeconfig)) return loadKubeconfig(state.kubeconfig);
+
   const own = await loadKubeconfig(generated);
-  // Only the namespace is taken from there, so a context that does not load does no harm.
+  // Only the namespace is taken from the user's context, so it does no harm if that fails to load.
   const { ca, namespace } = await loadKubeconfig(state.kubeconfig, { anonymous: true }).catch(() => own);
   return ca === own.ca && namespace !== undefined ? { ...own, namespace } : own;
 }

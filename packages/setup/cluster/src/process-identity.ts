@@ -7,6 +7,9 @@ import { ignoreCodes } from '@flotilla/base';
  */
 const ignoreGone = ignoreCodes('ENOENT', 'ESRCH', 'EACCES', 'EPERM');
 
+/** The unit of the times in /proc/pid/stat. */
+const ticksPerSecond = 100;
+
 /** Identifies a process even if its PID is reused. */
 export interface ProcessIdentity {
   readonly pid: number;
@@ -79,7 +82,7 @@ export function residentBytes(pid: number): number {
 export function cpuSeconds(pid: number): number {
   try {
     const ticks = statFields(readFileSync(`/proc/${pid}/stat`, 'utf8')).slice(11, 15);
-    return ticks.reduce((sum, field) => sum + Number(field), 0) / 100;
+    return ticks.reduce((sum, field) => sum + Number(field), 0) / ticksPerSecond;
   } catch (error) {
     return ignoreGone(error) ?? 0;
   }
@@ -89,7 +92,8 @@ export function cpuSeconds(pid: number): number {
 export function isSleeping(pid: number): boolean {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    return stat[stat.lastIndexOf(')') + 2] === 'S';
+    const [state] = statFields(stat);
+    return state === 'S';
   } catch (error) {
     return ignoreGone(error) ?? false;
   }

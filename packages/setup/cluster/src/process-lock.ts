@@ -66,8 +66,8 @@ export async function takeLock(
 }
 
 /**
- * Lets one process at a time write a state directory's keys and certificates. This is not the lock of the commands, because a
- * command that has that one may wait for a renewal by the supervisor or by a child. `write` must not call this again.
+ * Lets one process at a time write a state directory's keys and certificates. It is separate from the commands' lock, because a
+ * command may hold that lock while it waits for a renewal by the supervisor or by a child. `write` must not call this again.
  */
 export async function withKeysLock<T>({ pki }: StateDir, write: () => Promise<T>): Promise<T> {
   const release = await takeLock(pki, { holder: 'a renewal of the certificates', waitMs: lockWaitMs });

@@ -34,6 +34,7 @@ export interface StoredCluster {
   readonly up?: UpRecord;
 }
 
+/** One kind of `SavedCluster`: the common fields, its `Own` field, and none of the fields of the other kinds. */
 type OfKind<Kind, Own extends keyof StoredCluster, Fields = Required<Pick<StoredCluster, Own>>> = Pick<
   StoredCluster,
   'version' | 'cluster' | 'specs'
@@ -50,7 +51,8 @@ export type SavedCluster =
 export function withKind({ machine, storeHost, host, up, ...common }: StoredCluster): SavedCluster {
   if (machine !== undefined) return { ...common, kind: 'machine', machine };
   if (storeHost !== undefined) return { ...common, kind: 'store host', storeHost };
-  return host === undefined ? { ...common, kind: 'local', ...(up && { up }) } : { ...common, kind: 'compose', host };
+  if (host !== undefined) return { ...common, kind: 'compose', host };
+  return { ...common, kind: 'local', ...(up && { up }) };
 }
 
 /** The flags and state that `up` saves besides the topology. */
@@ -208,6 +210,7 @@ export class StateDir {
     const saved = this.#read();
     const origin = this.#originOf(saved);
     if (saved === undefined || origin === undefined) return saved;
+
     const relocate = (text: string) =>
       text.replace(`=${origin.root}/`, () => `=${this.root}/`).replace(origin.sockets, this.sockets);
     const specs = saved.specs.map((spec) => ({
@@ -256,7 +259,8 @@ export class StateDir {
    */
   #originOf(saved: SavedCluster | undefined): StateDir | undefined {
     const kubeletRoot = saved?.specs.find(({ podsRootDir }) => podsRootDir !== undefined)?.podsRootDir;
-    const root = kubeletRoot === undefined ? this.root : resolve(kubeletRoot, '../..');
+    if (kubeletRoot === undefined) return undefined;
+    const root = resolve(kubeletRoot, '../..');
     return root === this.root ? undefined : new StateDir(root);
   }
 
@@ -272,7 +276,8 @@ export class StateDir {
 
   /** Saves the cluster's configuration. An unchanged file is not rewritten, so that a host can restart on a full disk. */
   save(saved: StoredCluster): void {
-    const text = `${JSON.stringify({ ...saved, kind: undefined, specs: [...saved.specs, downgradeGuard], version: flotillaVersion }, null, 2)}\n`;
+    const stored = { ...saved, kind: undefined, specs: [...saved.specs, downgradeGuard], version: flotillaVersion };
+    const text = `${JSON.stringify(stored, null, 2)}\n`;
     if (existsSync(this.#saved) && readFileSync(this.#saved, 'utf8') === text) return;
     writeFileAtomic(this.#saved, text, { directoryMode: 0o700 });
   }

@@ -5,7 +5,7 @@ import { scratchDirectory } from './disks/survey.js';
 import { identify, isAlive } from './process-identity.js';
 import type { StateDir } from './state-dir.js';
 
-/** The start of the name of a directory for the archives that this process passes on to nodes. It is not in /tmp, which may be memory. */
+/** The path prefix of a directory for the archives that this process passes on to nodes. It avoids /tmp, which may be in memory. */
 export function transitPrefix({ data }: Pick<StateDir, 'data'>): string {
   const { pid, startTicks, bootId } = defined(identify(process.pid), 'this process');
   return join(scratchDirectory({ root: dirname(data) }) ?? data, `transit_${pid}_${startTicks}_${bootId}_`);
@@ -15,6 +15,7 @@ export function transitPrefix({ data }: Pick<StateDir, 'data'>): string {
 export async function removeAbandonedArchives({ root, data }: Pick<StateDir, 'root' | 'data'>): Promise<void> {
   const namesIn = async (directory: string) => (await readdir(directory).catch(ignoreCodes('ENOENT'))) ?? [];
   const remove = (directory: string, name: string) => rm(join(directory, name), { recursive: true, force: true });
+
   const scratch = scratchDirectory({ root });
   for (const directory of scratch === undefined ? [data] : [data, scratch]) {
     for (const name of await namesIn(directory)) {
@@ -24,10 +25,11 @@ export async function removeAbandonedArchives({ root, data }: Pick<StateDir, 'ro
     }
   }
   if (scratch !== undefined) await remove(scratch, 'restore.partial');
+
   for (const name of await namesIn(root)) {
     const [, pid] = /^restore-(?:volumes|namespace)\.(\d+)\.partial$/.exec(name) ?? []; // These are from release 0.6 too.
     const isAbandoned = pid !== undefined && identify(Number(pid)) === undefined;
-    // A backup is prepared only before there is a cluster.
+    // `restore.partial` cannot be in use, because a backup is prepared only before there is a cluster.
     if (isAbandoned || name === 'restore.partial') await remove(root, name);
   }
 }

@@ -6,7 +6,10 @@ export interface Layout {
   /** What Flotilla creates in it. On the owner's disk, nothing else is deleted, so add each new file here. */
   readonly names: RegExp | 'volumes';
   readonly directories?: readonly (readonly [name: RegExp, layout: Layout])[];
-  /** Whether its name is so common that it may have the owner's files if only a parent is on the owner's disk. */
+  /**
+   * Whether its name is so common that the owner may have a directory of that name. It is then treated as shared even if
+   * only a parent, not the directory itself, is the owner's disk.
+   */
   readonly isCommon?: boolean;
 }
 
@@ -14,7 +17,7 @@ export interface Layout {
 export const keptName = 'kept-volumes';
 
 /**
- * Also matches what an interrupted write leaves of a file.
+ * Builds a pattern for file names. It also matches the temporary file that an interrupted write leaves.
  * @param lines of names, in which `*` stands for any text, `?` for a letter or digit, and `#` for a number
  */
 function names(...lines: readonly string[]): RegExp {

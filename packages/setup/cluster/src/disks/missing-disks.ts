@@ -15,9 +15,10 @@ function directoriesOnOwnDisks(state: State): readonly string[] {
 
 /** Records the mounts that hold parts of the state. One that is missing now stays in the record. */
 export function recordMounts(state: State): void {
+  // Longest first, so that the first match is the innermost mount.
   const mounts = mountPoints().toSorted((a, b) => b.length - a.length);
   const record = { ...unmounted(state.root) };
-  // The record is on the disk of the state directory itself, so it could not tell that this one is missing.
+  // The state directory itself is skipped: the record is stored in it, and would be missing together with its disk.
   for (const path of directoriesOnOwnDisks(state).filter((path) => path !== state.root && pathExists(path))) {
     const mount = mounts.find((candidate) => isWithin(realpathSync(path), candidate));
     if (mount !== undefined) record[path] ??= mount;
@@ -36,7 +37,7 @@ export function missingDisks(state: State): readonly string[] {
   ];
 }
 
-/** @throws ConfigError, because a command would take the files on a missing disk for absent */
+/** @throws ConfigError if a disk is missing, because a command would conclude that the files on it do not exist */
 export function refuseMissingDisks(state: State): void {
   const problems = missingDisks(state);
   if (problems.length > 0) throw new ConfigError(problems.join('\n'));

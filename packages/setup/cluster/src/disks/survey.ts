@@ -6,7 +6,7 @@ import { keptName, type Layout, stateLayout } from './layout.js';
 
 export interface StateEntry {
   readonly path: string;
-  /** `directory` is one of the layout, whose entries are listed too. `kept` has the volumes of an earlier cluster. */
+  /** A `directory` is part of the layout, and its entries are listed too. `kept` has the volumes of an earlier cluster. */
   readonly kind: 'directory' | 'own' | 'volume' | 'kept' | 'foreign';
   /** Whether it is a symbolic link or a mount point. */
   readonly isOnOwnDisk: boolean;
@@ -17,8 +17,8 @@ interface State {
 }
 
 /**
- * Lists what a state directory holds, parents first. A directory that Flotilla has created is Flotilla's with all its entries.
- * On the owner's disk, only the names of the layout are.
+ * Lists what a state directory holds, parents first. In a directory that Flotilla has created, every entry is Flotilla's.
+ * On the owner's disk, an entry is Flotilla's only if the layout names it.
  * @param assumesShared judges every directory as if it were the owner's, which shows the names that the layout lacks
  * @throws if a directory cannot be read, because a reset deletes the volumes that it does not find
  */
@@ -58,7 +58,7 @@ function kindOf(directory: string, name: string, { names }: Layout, isShared: bo
   return names.test(name) ? 'own' : 'foreign';
 }
 
-/** The directory at which the disk of a machine's volumes begins, unless that is the disk of the state directory. */
+/** The mount point or link that puts a machine's volumes on their own disk; undefined if they are on the state directory's. */
 export function volumesDisk({ root }: State): string | undefined {
   return ['data/kubelet/volumes', 'data/kubelet', 'data'].map((path) => join(root, path)).find((path) => isOnOwnDisk(path));
 }
