@@ -90,7 +90,7 @@ export function addonObjects(
   });
 }
 
-/** Sets the number of the ports on which cluster DNS is queried. The slices of other add-ons have no such ports. */
+/** Changes the ports on which cluster DNS is queried to `port`. The slices of other add-ons have no such ports. */
 export function withDnsPort(slice: EndpointSlice, port: number): EndpointSlice {
   return { ...slice, ports: (slice.ports ?? []).map((entry) => (entry.name?.startsWith('dns') ? { ...entry, port } : entry)) };
 }
