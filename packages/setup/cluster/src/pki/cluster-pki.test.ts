@@ -87,6 +87,18 @@ test('a damaged key is left as it is', () => {
   assert.equal(portableKey(damaged), damaged);
 });
 
+test('a kubeconfig with a damaged certificate is replaced', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'flotilla-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  await ensureClusterPki(folder, cluster, Date.now());
+  const path = join(folder, 'admin.conf');
+  const intact = readFileSync(path, 'utf8');
+  writeFileSync(path, intact.replace(valueInKubeconfig(intact, 'client-certificate-data'), 'AAAA'));
+
+  assert.equal(await ensureClusterPki(folder, cluster, Date.now()), 1);
+  assert.equal(userInKubeconfig(readFileSync(path, 'utf8')), userInKubeconfig(intact));
+});
+
 test('regenerates certificates and CAs that were issued while the clock was ahead', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-'));
   t.after(() => rmSync(folder, { recursive: true }));
