@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -55,4 +55,17 @@ test('a bad file or object holds up no other, and only what failed is retried', 
   rejected.clear();
   rmSync(join(root, 'a.yaml'));
   assert.deepEqual([await sync(), failing()], ['early', ['b.yaml']]);
+});
+
+test('a listing that fails causes no manifest to be applied again', async (t) => {
+  const { root, write, sync } = setUp(t);
+  write('a.yaml', 'a');
+  assert.deepEqual([await sync(), await sync()], ['', 'a']);
+
+  renameSync(root, `${root}.aside`);
+  writeFileSync(root, '');
+  await assert.rejects(sync(), /ENOTDIR/);
+  rmSync(root);
+  renameSync(`${root}.aside`, root);
+  assert.deepEqual([await sync(), await sync()], ['', '']);
 });

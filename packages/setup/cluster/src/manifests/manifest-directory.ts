@@ -39,9 +39,11 @@ export class ManifestDirectory {
 
   /** Applies what is due. A file must be unchanged since the previous call, so that a half-written one removes no fields. */
   async sync(apply: ApplyObject): Promise<void> {
+    // List first, so that a failure keeps the progress. Without it, every manifest would be applied again.
+    const paths = manifestPaths(this.#path);
     const before = this.#files;
     this.#files = new Map();
-    for (const path of manifestPaths(this.#path)) {
+    for (const path of paths) {
       const known = before.get(path);
       const version = versionOf(path);
       const progress = known?.version === version ? known : { version, error: known?.error, failures: 0, dueMs: 0 };
