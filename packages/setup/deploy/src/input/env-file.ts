@@ -17,7 +17,7 @@ const escapes: Readonly<Record<string, string>> = {
   v: '\v',
   '"': '"',
   '\\': '\\',
-  $: '$$',
+  $: '$$', // `interpolate` turns this into a literal "$"
 };
 
 /**
@@ -48,10 +48,9 @@ export function parseEnvFile(text: string, source: string, environment: Environm
 
     const [, key = '', separator] = take(assignment) ?? fail('want KEY=VALUE, with letters, digits, "_", "-" and "." in the key');
     if (separator === undefined) {
-      values.set(
-        key,
-        fromEnvironment(key) ?? fail('the key has no "=", and is not set in the environment; add a value, or remove the line'),
-      );
+      const inherited =
+        fromEnvironment(key) ?? fail('the key has no "=", and is not set in the environment; add a value, or remove the line');
+      values.set(key, inherited);
       continue;
     }
 
@@ -61,8 +60,8 @@ export function parseEnvFile(text: string, source: string, environment: Environm
       continue;
     }
 
-    const [, double, single = ''] = take(quotedValue) ?? fail('the quote that begins the value is not closed');
-    values.set(key, double === undefined ? single.replaceAll("\\'", "'") : expand(unescaped(double)));
+    const [, doubleQuoted, singleQuoted = ''] = take(quotedValue) ?? fail('the quote that begins the value is not closed');
+    values.set(key, doubleQuoted === undefined ? singleQuoted.replaceAll("\\'", "'") : expand(unescaped(doubleQuoted)));
     if (!/^\s*(#|$)/.test(take(restOfLine)?.[0] ?? ''))
       fail('text follows the closing quote; write a quote within a value as \\" or \\\'');
   }

@@ -20,7 +20,8 @@ export function interpolate(
     const isGiven = value !== undefined && (colon === '' || value !== '');
     if (operator === '+') return isGiven ? interpolate(operand, lookUp, fail) : '';
     if (isGiven) return value;
-    return operator === '-' ? interpolate(operand, lookUp, fail) : fail('a variable that the value requires is empty or not set');
+    if (operator === '-') return interpolate(operand, lookUp, fail);
+    return fail('a variable that the value requires is empty or not set');
   };
 
   let result = '';

@@ -13,7 +13,7 @@ const maintained: readonly string[] = [
   'deployment.kubernetes.io/revision',
 ];
 const bookkeeping: readonly string[] = [checksumKeyAnnotation, checksumsAnnotation, earlierRevisionAnnotation];
-/** Fields that only lead to others, and say nothing to a reader. */
+/** Fields that only contain other fields, so that their names do not describe a change. */
 const wrappers: readonly string[] = ['spec', 'metadata', 'template', 'jobTemplate', 'containers', 'data', 'binaryData'];
 const detailsMax = 5;
 
@@ -23,8 +23,8 @@ export function changedPaths(before: KubernetesObject, after: KubernetesObject):
 }
 
 /**
- * Whether an apply would record other fields as the manifest's, although no value changes. Without that record, a later
- * release could not remove them.
+ * Whether an apply would change the last-applied annotation, which can happen although no value changes. A later release
+ * can remove only the fields that this annotation records.
  */
 export function changesRecord(before: KubernetesObject, after: KubernetesObject): boolean {
   const recordOf = (object: KubernetesObject) => readJson(annotationOf(object, lastAppliedAnnotation) ?? '').value;
@@ -41,8 +41,11 @@ function differences(before: unknown, after: unknown, path: Path): readonly Path
 
   if (isRecord(before ?? {}) && isRecord(after ?? {})) {
     const keys = new Set([...Object.keys(recordAt(before)), ...Object.keys(recordAt(after))]);
-    // An empty object can have a meaning, as `emptyDir: {}` has.
-    if (keys.size === 0) return ['data', 'annotations', 'labels'].includes(path.at(-1) ?? '') ? [] : [path];
+    if (keys.size === 0) {
+      // One side is empty and the other is absent. That can be a change, as it is for `emptyDir: {}`.
+      const isSameAsAbsent = ['data', 'annotations', 'labels'].includes(path.at(-1) ?? '');
+      return isSameAsAbsent ? [] : [path];
+    }
     return [...keys].flatMap((key) => differences(fieldAt(before, key), fieldAt(after, key), [...path, key]));
   }
 
@@ -61,7 +64,9 @@ export function describeChanges(paths: readonly Path[], before: KubernetesObject
     }),
   );
   if (names.size <= detailsMax) return [...names];
-  return [...[...names].slice(0, detailsMax - 1), `${names.size - detailsMax + 1} more`];
+
+  const shown = [...names].slice(0, detailsMax - 1);
+  return [...shown, `${names.size - shown.length} more`];
 }
 
 export function changesUnder(paths: readonly Path[], ...prefix: Path): boolean {

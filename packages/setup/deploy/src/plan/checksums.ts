@@ -20,7 +20,8 @@ const checksumPaths: Readonly<Record<string, readonly string[]>> = {
   'StatefulSet.apps': ['metadata', 'annotations', checksumsAnnotation],
 };
 
-function readNames(workload: Target): readonly string[] {
+/** The Secrets and ConfigMaps that a workload reads, such as `secret/shop`. Empty for a kind that carries no checksums. */
+function namesReadBy(workload: Target): readonly string[] {
   if (checksumPaths[kindOf(workload)] === undefined) return [];
   return [...new Set(referencesOf(podSpecOf(workload, workload.object)).map(referenceName))].sort();
 }
@@ -28,7 +29,7 @@ function readNames(workload: Target): readonly string[] {
 /** Whether a workload of the release will carry the checksum of this Secret or ConfigMap. */
 export function isTracked(configuration: Named, targets: readonly Target[]): boolean {
   const neighbours = targets.filter(({ namespace }) => namespace === configuration.namespace);
-  return neighbours.some((target) => readNames(target).includes(shortName(configuration)));
+  return neighbours.some((target) => namesReadBy(target).includes(shortName(configuration)));
 }
 
 /** Covers only the manifest's data, so that a key which a controller adds later is no change. */
@@ -48,7 +49,7 @@ export function parseChecksums(text: string | undefined): ReadonlyMap<string, st
  * Gives a workload the checksums of what it reads. It keeps those of objects outside this release, so that releasing the
  * workload by itself restarts nothing.
  * @param configuration the release's Secrets and ConfigMaps, as they will be applied
- * @returns also the names of those whose checksum is new, or differs from the live workload's
+ * @returns also the names of those for which the live workload has another checksum (`outdated`) or none (`untracked`)
  */
 export function withChecksums(
   workload: Target,
@@ -57,7 +58,7 @@ export function withChecksums(
 ): { readonly object: KubernetesObject; readonly outdated: readonly string[]; readonly untracked: readonly string[] } {
   const path = checksumPaths[kindOf(workload)] ?? [];
   const earlier = parseChecksums(textAt(live, ...path));
-  const entries = readNames(workload).flatMap((name) => {
+  const entries = namesReadBy(workload).flatMap((name) => {
     const own = configuration.find((other) => other.namespace === workload.namespace && shortName(other) === name);
     const checksum = own === undefined ? earlier.get(name) : checksumOf(own.object);
     return checksum === undefined ? [] : { name, checksum };

@@ -8,6 +8,7 @@ import type { Step } from './step.js';
 
 /** An object without which a workload's pods do not start. */
 interface Dependency extends Named {
+  /** The step whose pods need it. */
   readonly user: Step;
   readonly keys: readonly string[];
   readonly isOptional: boolean;
@@ -48,7 +49,8 @@ function mayBeCreated({ name, user }: Dependency, targets: readonly Target[]): b
     const hasAccount = textAt(podSpecOf(target, target.object), 'serviceAccountName') !== undefined;
     const isIssued = listAt(target.object, 'spec', 'tls').some((entry) => textAt(entry, 'secretName') === name);
     const isClaimed = listAt(target.object, 'spec', 'volumeClaimTemplates').length > 0 && name.includes(`-${target.name}-`);
-    return isCustom(target) || isIssued || isClaimed || (hasAccount && identityOf(target) !== identityOf(user));
+    const isOtherWithAccount = hasAccount && identityOf(target) !== identityOf(user);
+    return isCustom(target) || isIssued || isClaimed || isOtherWithAccount;
   });
 }
 
@@ -78,7 +80,8 @@ export async function checkDependencies(checks: Checks, steps: readonly Step[]):
     const keys = { ...recordAt(object, 'data'), ...recordAt(object, 'binaryData') };
     const missingKey = dependency.keys.find((key) => !Object.hasOwn(keys, key));
     const isFilledLater = textAt(object, 'type') === 'kubernetes.io/service-account-token';
-    if (dependency.isOptional || isFilledLater || (object !== undefined && missingKey === undefined)) return undefined;
+    const isSatisfied = object !== undefined && missingKey === undefined;
+    if (dependency.isOptional || isFilledLater || isSatisfied) return undefined;
 
     const user = nameIn(session.home, dependency.user);
     if (mayBeCreated(dependency, targets)) {

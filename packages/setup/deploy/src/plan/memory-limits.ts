@@ -15,11 +15,11 @@ export function memoryLimitProblems(step: Step): readonly string[] {
     const limit = fieldAt(owner, 'resources', 'limits', 'memory');
     if (typeof limit !== 'string' && typeof limit !== 'number') return [];
 
-    const meant = correctedMemoryLimit(canonicalQuantity(String(limit).trim()));
-    if (meant === undefined) return [];
+    const corrected = correctedMemoryLimit(canonicalQuantity(String(limit).trim()));
+    if (corrected === undefined) return [];
 
     const subject = owner === podSpec ? 'the pod' : `container ${textAt(owner, 'name')}`;
     const reason = 'In Kubernetes, "m" means thousandths of a byte, and a number without a unit means bytes';
-    return `${step.source}: ${shortName(step)}: the memory limit ${limit} of ${subject} is too small to start; write ${meant}. ${reason}`;
+    return `${step.source}: ${shortName(step)}: the memory limit ${limit} of ${subject} is too small to start; write ${corrected}. ${reason}`;
   });
 }

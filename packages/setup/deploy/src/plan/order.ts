@@ -2,7 +2,7 @@ import { ConfigError } from '@flotilla/base';
 import type { Target } from '@flotilla/cluster/internal/apply.js';
 import { identityOf, kindOf, shortName } from '../objects.js';
 
-/** What pods need to exist, or what applies only to pods that are created after it. */
+/** The kinds that are applied first, group by group, because pods need them, or because they affect only later pods. */
 const earlyKinds: readonly (readonly string[])[] = [
   ['Namespace'],
   ['CustomResourceDefinition.apiextensions.k8s.io'],

@@ -81,10 +81,10 @@ export async function planJob(checks: Checks, target: Target, live: Persisted<Jo
   });
 
   const state = jobState(live);
-  const isGoing = live.metadata.deletionTimestamp !== undefined;
-  if (step.changesSpec || state === 'failed' || isGoing) {
+  const isBeingDeleted = live.metadata.deletionTimestamp !== undefined;
+  if (step.changesSpec || state === 'failed' || isBeingDeleted) {
     await dryRunCreation(checks.session, target);
-    if (isGoing) return { ...step, action: 'replace', details: ['its earlier run is being deleted'] };
+    if (isBeingDeleted) return { ...step, action: 'replace', details: ['its earlier run is being deleted'] };
     if (!step.changesSpec) return { ...step, action: 'replace', details: ['its last run failed'] };
     return { ...step, action: 'replace', details: [state === 'running' ? 'changed; after its current run' : 'changed'] };
   }

@@ -79,7 +79,7 @@ function distinct(lines: readonly string[]): readonly string[] {
 function problemText({ source }: Target, error: Error): string {
   if (!(error instanceof StatusError)) return error.message;
 
-  // No reason or cause tells an immutable field from another mistake.
+  // Only the message distinguishes an immutable field from another mistake; the Status has no reason or cause for it.
   const isImmutable = hasReason(error, 'Invalid') && /immutable|updates to \w+ spec|pod updates may not/.test(error.message);
   const advice = isImmutable ? '. Keep the earlier value, or use another name, or delete the object first' : '';
   return `${source}: ${error.message.split('\n')[0]}${advice}`;

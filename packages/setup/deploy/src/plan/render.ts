@@ -23,6 +23,7 @@ export function renderPlan(home: string, { steps, warnings, unchecked }: Plan, i
 }
 
 function verbOf(step: Step): string {
-  if (!isJob(step) || !['create', 'replace'].includes(step.action)) return verbs[step.action];
+  const createsJob = isJob(step) && ['create', 'replace'].includes(step.action);
+  if (!createsJob) return verbs[step.action];
   return fieldAt(step.object, 'spec', 'suspend') === true ? 'create' : 'run';
 }

@@ -43,16 +43,16 @@ async function selectorProblems(
 
   const text = `${nameIn(session.home, service)} selects ${labelSelector}, which no pod of the release or of the cluster has`;
   const earlier = selectorOf(service.live);
-  if (Object.keys(earlier).length > 0 && selectsOwnPods(earlier)) return [text];
+  const breaksWorkingSelector = Object.keys(earlier).length > 0 && selectsOwnPods(earlier);
+  if (breaksWorkingSelector) return [text];
+
   warnings.push(text);
   return [];
 }
 
 function podLabelsOf(step: Step): Readonly<Record<string, string>> {
-  const template =
-    kindOf(step) === 'Pod'
-      ? step.object
-      : fieldAt(fieldAt(step.object, 'spec', 'jobTemplate') ?? step.object, 'spec', 'template');
+  const templateOwner = fieldAt(step.object, 'spec', 'jobTemplate') ?? step.object;
+  const template = kindOf(step) === 'Pod' ? step.object : fieldAt(templateOwner, 'spec', 'template');
   return recordAt(template, 'metadata', 'labels') as Record<string, string>; // other values only fail to match
 }
 
@@ -68,12 +68,11 @@ async function backendProblems({ session }: Checks, ingress: Step, steps: readon
     const named = { type: resourceTypes.services, name, namespace: ingress.namespace };
     const own = steps.find((step) => identityOf(step) === identityOf(named));
     const service = own?.object ?? (await readLive(session, named).catch(asForbidden));
-    if (
-      service === 'forbidden' ||
-      textAt(service, 'spec', 'type') === 'ExternalName' ||
-      textAt(service, 'spec', 'clusterIP') === 'None'
-    )
-      continue;
+    if (service === 'forbidden') continue;
+
+    const isExternalName = textAt(service, 'spec', 'type') === 'ExternalName';
+    const isHeadless = textAt(service, 'spec', 'clusterIP') === 'None';
+    if (isExternalName || isHeadless) continue;
 
     const port = fieldAt(backend, 'service', 'port', 'number') ?? fieldAt(backend, 'service', 'port', 'name');
     const hasPort = listAt(service, 'spec', 'ports').some((entry) =>

@@ -29,14 +29,14 @@ export function revisionToReturnTo(
   const isRolledOut = now.readiness.state === 'ready';
 
   if (recorded !== undefined) {
-    // The unfinished release may have been interrupted long ago, and have served since.
+    // An earlier release did not finish. It may have been interrupted long ago, and its pods may have served since.
     const statuses = (now.pods ?? []).flatMap(({ status }) => status?.containerStatuses ?? []);
     const works = isRolledOut && statuses.every(({ restartCount }) => restartCount < suspectRestarts);
     return works && changesTemplate ? current : recorded;
   }
   if (isRolledOut) return current;
 
-  // Another program may have begun a rollout.
+  // Another program may have begun a rollout, so prefer the oldest revision that is still in use.
   const inUse = ({ id, hasAvailablePods }: Revision) =>
     hasAvailablePods || textAt(live, 'status', 'currentRevision')?.endsWith(`-${id}`);
   return revisions.find(inUse)?.id ?? current;
