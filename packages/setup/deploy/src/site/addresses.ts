@@ -38,9 +38,12 @@ export function routeAddresses(
   const ownAddress = textAt(listAt(gateway, 'status', 'addresses')[0], 'value');
   if (ownAddress === undefined && !sharesNodePorts) return undefined;
 
-  const isSelected = (listener: unknown) =>
-    (fieldAt(parent, 'sectionName') ?? fieldAt(listener, 'name')) === fieldAt(listener, 'name') &&
-    (fieldAt(parent, 'port') ?? fieldAt(listener, 'port')) === fieldAt(listener, 'port');
+  // A parent reference that omits the section name or the port matches any.
+  const isSelected = (listener: unknown) => {
+    const name = fieldAt(listener, 'name');
+    const port = fieldAt(listener, 'port');
+    return (fieldAt(parent, 'sectionName') ?? name) === name && (fieldAt(parent, 'port') ?? port) === port;
+  };
   const listeners = listAt(gateway, 'spec', 'listeners').filter(isSelected);
   const secure = listeners.filter((listener) => textAt(listener, 'protocol') === 'HTTPS' && hostsOf(route, listener).length > 0);
   const plain = listeners.filter((listener) => textAt(listener, 'protocol') === 'HTTP');
@@ -59,12 +62,13 @@ export function routeAddresses(
 /** The names that a route has on a listener. '' stands for any name. */
 function hostsOf(route: KubernetesObject, listener: unknown): readonly string[] {
   const pattern = textAt(listener, 'hostname') ?? '';
-  const matches = (wider: string, name: string) =>
-    ['', name].includes(wider) || (wider.startsWith('*.') && name.endsWith(wider.slice(1)));
+  const covers = (wider: string, name: string) =>
+    wider === '' || wider === name || (wider.startsWith('*.') && name.endsWith(wider.slice(1)));
+
   const own = listAt(route, 'spec', 'hostnames').map(String);
   const hosts = (own.length === 0 ? [''] : own).flatMap((host) => {
-    if (matches(pattern, host)) return host;
-    return matches(host, pattern) ? pattern : [];
+    if (covers(pattern, host)) return host;
+    return covers(host, pattern) ? pattern : [];
   });
   return hosts.filter((host) => !host.startsWith('*'));
 }
@@ -72,7 +76,7 @@ function hostsOf(route: KubernetesObject, listener: unknown): readonly string[] 
 /** @returns undefined while a LoadBalancer has no address */
 export function serviceAddresses(service: Service, entrance: Entrance): readonly string[] | undefined {
   const { type, ports = [] } = service.spec;
-  // A LoadBalancer's address is inside Docker's network, which only Linux can reach.
+  // Under Compose, use the node ports: a LoadBalancer's address is inside Docker's network, which only Linux can reach.
   if (type === 'NodePort' || entrance.kind === 'compose')
     return ports.flatMap((port) => (port.nodePort ? urlOf(schemeOf(port), entrance.nodeAddress, port.nodePort) : []));
 
@@ -97,7 +101,7 @@ function urlOf(scheme: string, host: string, port: number): string {
   return `${scheme}://${bracketed(host)}${isStandard ? '' : `:${port}`}${scheme.startsWith('http') ? '/' : ''}`;
 }
 
-/** Says so if the name in a URL is unlikely to lead to the address. */
+/** Appends a note if the URL's host is unlikely to resolve to the address. */
 function withResolutionNote(url: string, address: string, { kind }: Entrance): string {
   const host = urlHost(new URL(url));
   const isLocalhost = /(^|\.)localhost$/.test(host);

@@ -2,7 +2,7 @@ import { ignoreNotFound, isReady, resourceTypes } from '@flotilla/api';
 import { ignoreForbidden, type Session } from '../session.js';
 import type { Entrance } from './addresses.js';
 
-/** Finds out how the cluster runs. A user who may not look gets the address of the API. */
+/** Detects how the cluster runs. For a user who may not read the objects that show it, the node address is the API's host. */
 export async function entranceOf({ client, signal, apiHost }: Session): Promise<Entrance> {
   const inSystem = { namespace: 'kube-system', signal };
   const [kubeadmConfig, apiServers, nodes] = await Promise.all([

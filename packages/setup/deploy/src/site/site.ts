@@ -70,7 +70,8 @@ async function awaitEntry(session: Session, entry: Step, entrance: Entrance): Pr
   // Manifests list the ports of features that are turned off, so one closed port of several is only worth a warning.
   const needsPort = listAt(entry.object, 'spec', 'ports').length <= 1;
 
-  for (let isAnnounced = false; ; await sleep(clock, pollMs, session.signal)) {
+  let isAnnounced = false;
+  for (; ; await sleep(clock, pollMs, session.signal)) {
     const live = await readLive(session, entry);
     if (live === undefined) return { urls: [], warnings: [`${name} was deleted during the release`] };
 
@@ -81,7 +82,8 @@ async function awaitEntry(session: Session, entry: Step, entrance: Entrance): Pr
 
     const closed = needsPort ? findings.filter(isClosedPort) : [];
     if (closed.length > 0) {
-      if (hasLasted(closed.some(({ isNormal }) => isNormal) ? 2 * listenWaitMs : listenWaitMs)) throw fail(closed);
+      const mayBeHealthy = closed.some(({ isNormal }) => isNormal);
+      if (hasLasted(mayBeHealthy ? 2 * listenWaitMs : listenWaitMs)) throw fail(closed);
       if (!isAnnounced) session.print(`${name}: waiting for the pods to listen`);
       isAnnounced = true;
       continue;
@@ -90,10 +92,10 @@ async function awaitEntry(session: Session, entry: Step, entrance: Entrance): Pr
     const urls = await addressesOf(session, entry, live, entrance);
     if (urls === undefined && entry.action !== 'keep' && !hasLasted(addressWaitMs)) continue;
 
-    const explain = session.command('why', '-n', entry.namespace ?? '', `${entry.type.kind.toLowerCase()}/${entry.name}`);
+    const whyCommand = session.command('why', '-n', entry.namespace ?? '', `${entry.type.kind.toLowerCase()}/${entry.name}`);
     const causes = problems.slice(0, 1).map(({ cause }) => session.redactor.message(cause));
     if (urls === undefined && causes.length === 0) causes.push(`${name} has no address yet`);
-    return { urls: urls ?? [], warnings: causes.map((cause) => `${cause}. See: ${explain}`) };
+    return { urls: urls ?? [], warnings: causes.map((cause) => `${cause}. See: ${whyCommand}`) };
   }
 }
 

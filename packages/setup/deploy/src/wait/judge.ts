@@ -10,10 +10,10 @@ const crashesMax = 2;
 const unprobedRunMs = 3_000;
 /** How long after a restart a container may still be in a crash loop. */
 const recentRestartMs = 60_000;
-/** How long another workload may need after it is ready, because its probe may be missing or too simple. */
+/** How long another workload may take from being ready to serving, because its probe may be missing or too simple. */
 const dependencyGraceMs = 15_000;
 
-/** Findings that the number of crashes decides on. */
+/** Findings that end a release by the number of crashes, and not by how long they last. */
 const crashReasons: readonly string[] = ['ContainerFails', 'ExitsImmediately', 'OOMKilled', 'ProbeKills', 'StartError'];
 /** Findings that another workload can cause by not serving yet. */
 const dependentReasons: readonly string[] = ['ProbeFails', 'ReadinessGate'];
@@ -54,17 +54,28 @@ export interface Moment {
 /** Decides, from successive observations of one workload or Job, whether it is ready or certain not to become so. */
 export class Judge {
   readonly #subject: Subject;
+  /** When each current problem first appeared, by its ID. */
   readonly #firstSeenMs = new Map<string, number>();
+  /** Until then, crashes and failing probes are blamed on another workload that does not serve yet. */
   #excusedUntilMs = Number.NEGATIVE_INFINITY;
+  /**
+   * The number of crashes that do not fail the release: those from before a change that may have repaired them, and those
+   * up to `#excusedUntilMs`. If it is undefined, the first observation sets it.
+   */
   #excusedCrashes: number | undefined;
-  #wasStalled: boolean | undefined;
+  /**
+   * Whether a Deployment's stall may be left over from an earlier release. That is the case if this release has changed
+   * something, until the Deployment is seen without a stall.
+   */
+  #mayHaveOldStall: boolean;
+  /** Identifies the current runs of the containers without a probe, and says since when they have been the same. */
   #runs = { key: '', sinceMs: 0 };
 
   /** @param hasChanges whether the release has changed anything, which may have repaired what an earlier one broke */
   constructor(subject: Subject, hasChanges: boolean) {
     this.#subject = subject;
     if (!hasChanges || subject.hasNewPods) this.#excusedCrashes = 0;
-    if (!hasChanges) this.#wasStalled = false;
+    this.#mayHaveOldStall = hasChanges;
   }
 
   /** @param isOtherStarting whether another workload of the release, which this one may need, does not serve yet */
@@ -82,17 +93,21 @@ export class Judge {
 
     if (kindOf(this.#subject) !== 'Deployment.apps' || !isObserved(object)) return 'waiting';
     const isStalled = conditionOf(object, 'Progressing', 'False') !== undefined;
-    this.#wasStalled = isStalled && (this.#wasStalled ?? true);
-    return isStalled && !this.#wasStalled ? 'failed' : 'waiting';
+    if (!isStalled) this.#mayHaveOldStall = false;
+    return isStalled && !this.#mayHaveOldStall ? 'failed' : 'waiting';
   }
 
   /** @returns those of the current problems that have lasted long enough to end the release */
   certainAmong(problems: readonly Finding[], { monotonicMs }: Moment): readonly Finding[] {
-    for (const id of this.#firstSeenMs.keys()) if (problems.every((problem) => problem.id !== id)) this.#firstSeenMs.delete(id);
+    for (const id of this.#firstSeenMs.keys()) {
+      const isGone = problems.every((problem) => problem.id !== id);
+      if (isGone) this.#firstSeenMs.delete(id);
+    }
 
     return problems.filter(({ id, reason }) => {
       const sinceMs = this.#firstSeenMs.get(id) ?? monotonicMs;
       this.#firstSeenMs.set(id, sinceMs);
+
       if (crashReasons.includes(reason)) return false;
       if (dependentReasons.includes(reason) && monotonicMs < this.#excusedUntilMs) return false;
       // A Job's failed pod is followed by another.
@@ -106,9 +121,10 @@ export class Judge {
     const crashes = Math.max(0, ...statuses.map((status) => status.restartCount + (hasCrashed(status) ? 1 : 0)));
     if (!isJob(this.#subject)) return { crashes, isDown: statuses.some(hasCrashed) };
 
-    // The author of such a Job has said how often it may fail, or expects some of its many pods to.
+    // Count no crashes if the Job's manifest says how often it may fail, or asks for many pods, of which some may fail.
     const fields = ['backoffLimit', 'backoffLimitPerIndex', 'podFailurePolicy', 'completions', 'parallelism'];
     if (fields.some((field) => fieldAt(this.#subject.object, 'spec', field) !== undefined)) return { crashes: 0, isDown: false };
+
     const isBetweenPods = countAt(object, 'status', 'active') === 0 && countAt(object, 'status', 'succeeded') === 0;
     const isBetweenRestarts = pods.slice(0, 1).flatMap(statusesOf).some(hasCrashed);
     return { crashes: Math.max(crashes, countAt(object, 'status', 'failed')), isDown: isBetweenPods || isBetweenRestarts };

@@ -27,9 +27,10 @@ export async function observe(session: Session, named: Named, last: Persisted): 
   remaining?.sort((a, b) => Date.parse(b.metadata.creationTimestamp) - Date.parse(a.metadata.creationTimestamp));
 
   const readiness = readinessOf(named, object);
-  // A Deployment's status counts old and new pods together.
+  // Count a Deployment's new pods here, because its status counts old and new pods together.
   const isRollingOut = kindOf(named) === 'Deployment.apps' && readiness.state === 'waiting' && isObserved(object);
   if (!isRollingOut || remaining === undefined) return { object, readiness, pods: remaining };
+
   const text = `${remaining.filter(isReady).length} of ${countAt(object, 'spec', 'replicas')} new pods ready`;
   return { object, readiness: { ...readiness, text }, pods: remaining };
 }

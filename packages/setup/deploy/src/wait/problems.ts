@@ -5,7 +5,7 @@ import { isJob, type Named } from '../objects.js';
 import type { Session } from '../session.js';
 import type { Observation } from './observe.js';
 
-/** The pods of a workload mostly share one cause. */
+/** Only this many pods are diagnosed, because the pods of a workload mostly fail for the same cause. */
 const diagnosedPodsMax = 2;
 
 interface Circumstances {

@@ -20,7 +20,7 @@ export interface Revision {
 
 /**
  * Lists what a workload's selector matches.
- * @returns undefined if the user may not
+ * @returns undefined if the user may not list this resource
  */
 export async function listSelected<T extends KubernetesObject>(
   { client, signal }: Session,

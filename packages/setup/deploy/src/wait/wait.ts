@@ -10,9 +10,9 @@ import { NotReadyError, problemsOf } from './problems.js';
 
 const quickPoll = { intervalMs: 200, forMs: 20_000 };
 const slowPollMs = 1_000;
-/** A diagnosis takes many requests. */
+/** A diagnosis runs less often than a poll, because it takes many requests. */
 const diagnosisIntervalMs = 2_000;
-/** A state that passes sooner is not worth a line. */
+/** How long a waiting state must last before it is printed. */
 const progressDelayMs = 2_000;
 
 export interface Awaited extends Subject {
@@ -62,12 +62,8 @@ export async function waitUntilReady(session: Session, subjects: readonly Awaite
     const elapsedMs = clock.monotonicMs() - startMs;
     if (elapsedMs >= session.timeoutMs) {
       const state = outage ?? late.observation?.readiness.text;
-      throw notReady(
-        session,
-        late,
-        `is not done after ${Math.round(session.timeoutMs / 1_000)}s${state ? `: ${state}` : ''}`,
-        true,
-      );
+      const what = `is not done after ${Math.round(session.timeoutMs / 1_000)}s${state ? `: ${state}` : ''}`;
+      throw notReady(session, late, what, true);
     }
     await sleep(clock, elapsedMs < quickPoll.forMs ? quickPoll.intervalMs : slowPollMs, session.signal);
   }
@@ -88,11 +84,8 @@ async function poll(session: Session, watches: readonly Watch[]): Promise<undefi
     ({ watch, observation }) => isStarting(watch.subject, observation) && watch.problems.length === 0,
   );
   for (const { watch, observation } of observed) {
-    const state = watch.judge.assess(
-      observation,
-      now,
-      starting.some((other) => other.watch !== watch),
-    );
+    const isOtherStarting = starting.some((other) => other.watch !== watch);
+    const state = watch.judge.assess(observation, now, isOtherStarting);
     watch.isReady = state === 'ready';
     if (state === 'ready') watch.problems = [];
     else await checkProblems(session, watch, observation, now, state === 'failed');
@@ -125,7 +118,8 @@ function printProgress(session: Session, watch: Watch, { readiness, pods = [] }:
 
   const isNews = watch.subject.hasNewPods || watch.printed !== undefined;
   const hasLasted = readiness.state === 'waiting' && text !== '' && now.monotonicMs - watch.progress.sinceMs >= progressDelayMs;
-  if (watch.isReady ? !isNews : !hasLasted) return;
+  const isWorthPrinting = watch.isReady ? isNews : hasLasted;
+  if (!isWorthPrinting) return;
 
   const line = watch.isReady ? `${name} ${readiness.text}` : `${name}: ${text}`;
   if (line !== watch.printed) session.print(line);
