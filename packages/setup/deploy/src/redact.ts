@@ -2,9 +2,9 @@ import type { KubernetesObject } from '@flotilla/api';
 import { recordAt } from './objects.js';
 
 const mask = '***';
-/** A shorter value, such as `true` or `shop`, is also a part of ordinary words. */
+/** A shorter value, such as `true` or `shop`, is masked only as a whole word, because it also occurs within ordinary words. */
 const wholeWordBelow = 8;
-/** In a message of the cluster, a shorter value is a number or a word of the message itself, as in "exits with code 1". */
+/** A shorter value is not masked in the cluster's messages, where it is part of the message itself, as in "exits with code 1". */
 const messageValueMin = 4;
 
 /** Removes the values of Secrets from the text of others: logs, events and the API's errors. */

@@ -47,6 +47,7 @@ export async function release(options: ReleaseOptions): Promise<boolean> {
     try {
       const pinned = targets.map((target) => ({ ...target, object: images.pin(target.object) }));
       const plan = await planRelease(session, pinned);
+
       const warnings = plan.warnings.map((warning) => session.redactor.message(warning));
       const unchecked = [...session.unlocked, ...images.unchecked, ...plan.unchecked];
       for (const line of renderPlan(session.home, { ...plan, warnings, unchecked }, images.lines)) session.print(line);
@@ -83,8 +84,8 @@ async function carryOut(
     await confirmRelease(session, steps);
 
     if (hasWork) session.print(`\nReleased in ${Math.ceil((clock.monotonicMs() - startMs) / 1_000)}s.`);
-    for (const line of [...warnings.map((warning) => `Warning: ${warning}`), ...restartLines(session, steps), ...urls])
-      session.print(line);
+    const warningLines = warnings.map((warning) => `Warning: ${warning}`);
+    for (const line of [...warningLines, ...restartLines(session, steps), ...urls]) session.print(line);
     return true;
   } catch (error) {
     const restarts = restartLines(session, written);
@@ -94,8 +95,11 @@ async function carryOut(
     }
     if (error instanceof TypeError) throw error;
 
-    const paragraphs = [causeLines(session, error), [...(await wayBackLines(session, steps, written)), ...restarts]];
-    for (const lines of paragraphs) if (lines.length > 0) printError(`\n${lines.join('\n')}`);
+    const cause = causeLines(session, error);
+    const wayBack = await wayBackLines(session, steps, written);
+    for (const paragraph of [cause, [...wayBack, ...restarts]]) {
+      if (paragraph.length > 0) printError(`\n${paragraph.join('\n')}`);
+    }
     return false;
   }
 }

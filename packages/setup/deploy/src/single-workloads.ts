@@ -110,10 +110,12 @@ async function rollbackPatch(session: Session, request: Request, live: Persisted
     const missing = request.revision === undefined ? 'earlier revision' : `revision ${request.revision}`;
     throw new ConfigError(`${name} has no ${missing}; deploy the earlier files instead`);
   }
+
   if (equalJson(revision.template, fieldAt(live, 'spec', 'template'))) return [];
   const patch = [{ op: 'replace', path: '/spec/template', value: revision.template as unknown }];
 
-  // The next apply removes only what this annotation lists. Without the change, it would keep a variable that only the earlier template has.
+  // Update the last-applied annotation too, because the next apply removes only what it lists. Otherwise that apply would
+  // keep a variable that only the earlier template has.
   const applied = readJson(annotationOf(live, lastAppliedAnnotation) ?? '').value;
   if (isRecord(applied)) {
     const path = `/metadata/annotations/${lastAppliedAnnotation.replace('/', '~1')}`;
@@ -122,7 +124,10 @@ async function rollbackPatch(session: Session, request: Request, live: Persisted
   return patch;
 }
 
-/** A StatefulSet replaces no pod while one is unready, not even that pod. Without this, it could not leave a broken revision. */
+/**
+ * Deletes a StatefulSet's unready pods of other revisions. Its controller replaces no pod while one is unready, not even
+ * that pod, so it could not leave a broken revision otherwise.
+ */
 async function deleteBlockingPods(session: Session, set: Awaited): Promise<void> {
   if (set.type !== resourceTypes.statefulSets) return;
   await waitForObject(session, set, 'to be seen by its controller', (live) => live === undefined || isObserved(live));
@@ -132,11 +137,13 @@ async function deleteBlockingPods(session: Session, set: Awaited): Promise<void>
   const own = pods.filter((pod) => isOwnedBy(pod, set.stored.metadata.uid) && pod.metadata.deletionTimestamp === undefined);
   const partition = countAt(set.stored, 'spec', 'updateStrategy', 'rollingUpdate', 'partition');
   const firstUpdated = countAt(set.stored, 'spec', 'ordinals', 'start') + partition;
+
   for (const pod of own) {
     if (current === undefined || isReady(pod) || isOfRevision(pod, current.id)) continue;
     const { name, namespace, uid } = pod.metadata;
     // A pod below the partition would come back with the revision that it has.
-    if (Number(name.split('-').at(-1)) < firstUpdated) continue;
+    const ordinal = Number(name.split('-').at(-1));
+    if (ordinal < firstUpdated) continue;
 
     const options = { namespace, preconditions: { uid }, signal: session.signal };
     await session.client.resource(resourceTypes.pods).delete(name, options).catch(ignoreNotFound);

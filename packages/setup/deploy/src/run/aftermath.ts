@@ -24,9 +24,8 @@ export async function wayBackLines(
   const skipped = steps.filter((step) => !['keep', 'await'].includes(step.action) && !written.includes(step));
   if (skipped.length > 0) lines.push(`Not applied:    ${skipped.map(nameOf).join(', ')}`);
 
-  const ways = (await Promise.all(steps.map((step) => wayBackOf(session, step, written.includes(step))))).filter(
-    (way) => way !== undefined,
-  );
+  const candidates = await Promise.all(steps.map((step) => wayBackOf(session, step, written.includes(step))));
+  const ways = candidates.filter((way) => way !== undefined);
   if (ways.length > 0) {
     const revisions = ways.map(({ step, revision }) => `${nameOf(step)}@${revision.id}`);
     lines.push(`To go back:     ${session.command('deploy', '-n', session.home, `--rollback=${revisions.join(',')}`)}`);
@@ -35,15 +34,16 @@ export async function wayBackLines(
   }
 
   // An earlier attempt may have changed configuration that this one found unchanged.
-  const configuration = steps.filter(
-    (step) =>
-      isConfiguration(step) && ((written.includes(step) && step.changesData) || ways.some((way) => readsOtherData(way, step))),
-  );
-  const isUndone = (step: Step) => ways.some((way) => way.step === step) && !step.changesOutsideTemplate;
+  const hasChangedData = (step: Step) =>
+    (written.includes(step) && step.changesData) || ways.some((way) => readsOtherData(way, step));
+  const configuration = steps.filter((step) => isConfiguration(step) && hasChangedData(step));
+
+  const hasWayBack = (step: Step) => ways.some((way) => way.step === step);
+  const isUndone = (step: Step) => hasWayBack(step) && !step.changesOutsideTemplate;
   const remaining = steps.filter((step) => configuration.includes(step) || (written.includes(step) && !isUndone(step)));
   const describe = (step: Step) => {
     if (isJob(step)) return `whatever ${nameOf(step)} did`;
-    return ways.some((way) => way.step === step) ? `${nameOf(step)} apart from its pods` : nameOf(step);
+    return hasWayBack(step) ? `${nameOf(step)} apart from its pods` : nameOf(step);
   };
   if (remaining.length > 0) lines.push(`Stays changed:  ${remaining.map(describe).join(', ')}`);
   if (configuration.length > 0)
@@ -54,7 +54,9 @@ export async function wayBackLines(
 function withoutRollback(steps: readonly Step[], written: readonly Step[]): readonly string[] {
   if (written.some((step) => step.changesTemplate && isWorkload(step)))
     return ['To go back:     the cluster has no revision that is known to work; deploy the earlier files'];
-  if (written.length === 0 || !steps.some((step) => isWorkload(step) && step.live !== undefined)) return [];
+
+  const hasExistingWorkload = steps.some((step) => isWorkload(step) && step.live !== undefined);
+  if (written.length === 0 || !hasExistingWorkload) return [];
 
   const advice = written.some((step) => step.action === 'update') ? 'deploy the earlier files' : 'nothing to do';
   return [`To go back:     ${advice}; the running pods were not replaced`];
@@ -62,7 +64,8 @@ function withoutRollback(steps: readonly Step[], written: readonly Step[]): read
 
 async function wayBackOf(session: Session, step: Step, isWritten: boolean): Promise<WayBack | undefined> {
   const { earlierRevision: id, live } = step;
-  if (id === undefined || live === undefined || (!isWritten && step.isAtEarlierRevision)) return undefined;
+  const isStillAtEarlierRevision = !isWritten && step.isAtEarlierRevision;
+  if (id === undefined || live === undefined || isStillAtEarlierRevision) return undefined;
 
   // Offer the command even if the API has just failed. Otherwise check that revisionHistoryLimit has kept the revision.
   const revisions = await listRevisions(session, step, live).catch(() => undefined);
@@ -70,13 +73,13 @@ async function wayBackOf(session: Session, step: Step, isWritten: boolean): Prom
   return revision && { step, revision };
 }
 
+/** Whether the revision to go back to has another checksum for this Secret or ConfigMap than the live workload has. */
 function readsOtherData({ step, revision }: WayBack, configuration: Step): boolean {
   const checksumIn = (template: unknown, ...path: readonly string[]) =>
     parseChecksums(textAt(template, ...path, 'metadata', 'annotations', checksumsAnnotation)).get(shortName(configuration));
   const earlier = checksumIn(revision.template);
-  return (
-    step.namespace === configuration.namespace && earlier !== undefined && earlier !== checksumIn(step.live, 'spec', 'template')
-  );
+  const current = checksumIn(step.live, 'spec', 'template');
+  return step.namespace === configuration.namespace && earlier !== undefined && earlier !== current;
 }
 
 /** Records that a release has succeeded, so that the next one goes back to it. */

@@ -23,7 +23,10 @@ export function causeLines(session: Session, error: unknown): readonly string[] 
   return lines.at(-1) === '' ? lines.slice(0, -1) : lines;
 }
 
-/** A release needs no kubectl, which may also point to another cluster. `flotilla logs` takes the same arguments. */
+/**
+ * Replaces `kubectl logs` with `flotilla logs`, which takes the same arguments. A release does not require kubectl, and
+ * kubectl may point to another cluster.
+ */
 function withOwnLogsCommand(session: Session, fix: Fix): Fix {
   const [, namespace, quotedArguments] = /^kubectl -n ([a-z0-9-]+) logs (.+)$/.exec(fix.command ?? '') ?? [];
   if (namespace === undefined) return fix;

@@ -8,6 +8,8 @@ const lockName = 'flotilla-deploy';
 const renewalMs = 1_000;
 const durationSeconds = 15;
 const pollMs = 250;
+/** How long a Lease must stay unchanged before the wait for its expiry is announced. */
+const announceAfterMs = 3 * renewalMs;
 /** Neither a renewal nor the unlocking may hang, because the command waits for them when it ends. */
 const requestTimeoutMs = 5_000;
 
@@ -60,7 +62,9 @@ export class ReleaseLocks {
       } catch (error) {
         if (hasReason(error, 'Forbidden')) return 'forbidden';
         if (hasReason(error, 'NotFound') && error.details?.kind === 'namespaces') return 'no namespace';
-        if (!hasReason(error, 'AlreadyExists', 'Conflict', 'NotFound')) throw error;
+
+        const hasLostRace = hasReason(error, 'AlreadyExists', 'Conflict', 'NotFound');
+        if (!hasLostRace) throw error;
       }
     }
   }
@@ -87,9 +91,10 @@ export class ReleaseLocks {
 
       const silentMs = client.clock.monotonicMs() - startMs;
       if (silentMs >= durationSeconds * 1_000) return current;
-      if (silentMs < 3 * renewalMs || isAnnounced) continue;
-      print(`Waiting up to ${durationSeconds}s for the lock of an interrupted release to expire.`);
-      isAnnounced = true;
+      if (silentMs >= announceAfterMs && !isAnnounced) {
+        print(`Waiting up to ${durationSeconds}s for the lock of an interrupted release to expire.`);
+        isAnnounced = true;
+      }
     }
   }
 
@@ -115,6 +120,7 @@ export class ReleaseLocks {
     }
   }
 
+  /** The time with six fractional digits, as a Lease's MicroTime fields have. */
   #now(): string {
     return new Date(this.#holder.client.clock.wallMs()).toISOString().replace('Z', '000Z');
   }

@@ -38,8 +38,9 @@ export async function withSession<T>(
   try {
     const unlocked: string[] = [];
     const missing: string[] = [];
-    // In a fixed order, so that two releases cannot refuse each other.
-    for (const namespace of isDryRun ? [] : [...new Set([home, ...namespaces])].sort()) {
+    // Lock in a fixed order, so that two releases cannot each hold a lock that the other needs, and both fail.
+    const toLock = isDryRun ? [] : [...new Set([home, ...namespaces])].sort();
+    for (const namespace of toLock) {
       const result = await locks.acquire(namespace);
       if (result === 'no namespace') missing.push(namespace);
       if (result === 'forbidden')

@@ -17,7 +17,7 @@ const pollMs = 100;
 export function repeating<T>({ client, signal }: Session, request: () => Promise<T>): Promise<T> {
   return retry(
     request,
-    (error, failures) => (failures < attemptsMax && isPassing(error) ? retryDelayMs : undefined),
+    (error, failures) => (failures < attemptsMax && isRetryable(error) ? retryDelayMs : undefined),
     client.clock,
     signal,
   );
@@ -33,7 +33,7 @@ export async function write(session: Session, step: Step): Promise<Persisted> {
 }
 
 /**
- * Updates a Job that has ended, unless its time to live has deleted it: to create it would run it again.
+ * Updates a Job that has ended. If its time to live has deleted it, it is not created, because that would run it again.
  * @returns whether it still existed
  */
 export async function updateEndedJob(session: Session, step: Step): Promise<boolean> {
@@ -42,7 +42,7 @@ export async function updateEndedJob(session: Session, step: Step): Promise<bool
   return (await repeating(session, update)) !== undefined;
 }
 
-function isPassing(error: unknown): boolean {
+function isRetryable(error: unknown): boolean {
   // A new namespace gets its ServiceAccount a moment later, and only the message says that a pod was rejected for that.
   const lacksAccount = hasReason(error, 'Forbidden') && /serviceaccount "default" not found/.test(error.message);
   return lacksAccount || isTransientError(error) || hasReason(error, 'Conflict', 'NotFound');
@@ -63,16 +63,22 @@ export async function finishEarlierRun(session: Session, step: Step, live: Persi
     return step.action === 'replace';
   } catch (error) {
     if (!(error instanceof NotReadyError)) throw error;
-    const pods = error.observation?.pods?.filter((pod) => !podIsTerminal(pod));
-    const statuses = pods?.flatMap(({ status }) => [
-      ...(status?.initContainerStatuses ?? []),
-      ...(status?.containerStatuses ?? []),
-    ]);
-    const isIdle = statuses?.every(({ state }) => state?.running === undefined) === true;
-    const hasEnded = error.observation?.readiness.state === 'failed' || (isIdle && !error.isTimeout);
-    if (!hasEnded || (step.action === 'await' && !hasChanges)) throw error;
+
+    const isUnchanged = step.action === 'await' && !hasChanges;
+    if (!hasRunEnded(error) || isUnchanged) throw error;
     return true;
   }
+}
+
+/** Whether the Job has failed, or was judged to fail before the timeout and has no running container. */
+function hasRunEnded({ observation, isTimeout }: NotReadyError): boolean {
+  const pods = observation?.pods?.filter((pod) => !podIsTerminal(pod));
+  const statuses = pods?.flatMap(({ status }) => [
+    ...(status?.initContainerStatuses ?? []),
+    ...(status?.containerStatuses ?? []),
+  ]);
+  const isIdle = statuses?.every(({ state }) => state?.running === undefined) === true;
+  return observation?.readiness.state === 'failed' || (isIdle && !isTimeout);
 }
 
 /** Deletes a Job, and waits until it and its pods are gone. */
