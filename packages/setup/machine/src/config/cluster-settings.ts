@@ -49,9 +49,11 @@ export function readSettings(
   const dnsDomain = flags.serviceDnsDomain ?? textAt(cluster, 'networking.dnsDomain') ?? defaultDnsDomain;
   if (!/^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/.test(dnsDomain))
     throw new ConfigError(`--service-dns-domain: want a lower-case DNS name, not "${dnsDomain}"`);
+
   const healthz = textAt(proxy ?? {}, 'healthzBindAddress');
   if (healthz !== undefined && !/^0\.0\.0\.0(:10256)?$/.test(healthz))
     throw new ConfigError(`healthzBindAddress: the proxy's health is checked on port 10256 of the node; remove "${healthz}"`);
+
   const clusterName = textAt(cluster, 'clusterName');
   if (clusterName !== undefined && !/^[\w.:@/-]+$/.test(clusterName))
     throw new ConfigError(`clusterName: want letters, digits and "._-:@/", not "${clusterName}"`);
@@ -67,9 +69,11 @@ export function readSettings(
   if (virtualIp !== undefined && isIP(virtualIp) !== 4)
     throw new ConfigError(`--virtual-ip: "${virtualIp}" is not an IPv4 address`);
 
+  const storeSettings = readStoreSettings(cluster, flags.storeHosts);
+  const endpoint = flags.controlPlaneEndpoint ?? textAt(cluster, 'controlPlaneEndpoint') ?? virtualIp ?? ownEndpoint;
   const { loadBalancerAddresses = [], disabledAddons = [] } = flags;
   return {
-    ...readStoreSettings(cluster, flags.storeHosts),
+    ...storeSettings,
     ...(dnsDomain !== defaultDnsDomain && { dnsDomain }),
     ...(clusterName !== undefined && { clusterName }),
     ...(loadBalancerAddresses.length > 0 && { loadBalancerAddresses }),
@@ -80,11 +84,7 @@ export function readSettings(
     ...(proxy !== undefined && { proxyConfiguration: JSON.stringify(proxy) }),
     ...(virtualIp !== undefined && { virtualIp }),
     ...(kubelet !== undefined && { kubeletConfiguration: JSON.stringify(kubelet) }),
-    controlPlaneEndpoint: checkEndpoint(
-      flags.controlPlaneEndpoint ?? textAt(cluster, 'controlPlaneEndpoint') ?? virtualIp ?? ownEndpoint,
-      '--control-plane-endpoint',
-      bindPort,
-    ),
+    controlPlaneEndpoint: checkEndpoint(endpoint, '--control-plane-endpoint', bindPort),
     podSubnet,
     serviceSubnet,
     certSANs: [...new Set([...textsAt(cluster, 'apiServer.certSANs'), ...(flags.apiserverCertExtraSans ?? [])])],
@@ -125,7 +125,9 @@ export function checkPool(
 export function checkEndpoint(text: string, flag: string, defaultPort?: number): string {
   const { host, port } = splitEndpoint(text, defaultPort);
   const isName = /^(?=.*[a-z])[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/i.test(host);
-  if ((isIP(host) !== 4 && !isName) || !Number.isInteger(port) || port < 1 || port > 65_535)
+  const isValidHost = isIP(host) === 4 || isName;
+  const isValidPort = Number.isInteger(port) && port >= 1 && port <= 65_535;
+  if (!isValidHost || !isValidPort)
     throw new ConfigError(`${flag}: want an IPv4 address or a DNS name, and a port if it is not 6443, not "${text}"`);
   return `${host}:${port}`;
 }
@@ -156,7 +158,7 @@ export function writeSettings(settings: ClusterSettings): string {
   const { controlPlaneEndpoint, podSubnet, serviceSubnet, certSANs, extraArgs, clusterName, externalStore } = settings;
   const { dnsDomain = defaultDnsDomain } = settings;
   const argsOf = (component: string) => namedArgs(extraArgs[component] ?? []);
-  const given = Object.entries(components).map(([field, component]) => [
+  const componentSections = Object.entries(components).map(([field, component]) => [
     field,
     {
       ...(field === 'apiServer' && certSANs.length > 0 && { certSANs }),
@@ -172,7 +174,7 @@ export function writeSettings(settings: ClusterSettings): string {
     ...(argsOf('store').length > 0 && { etcd: { local: { extraArgs: argsOf('store') } } }),
     controlPlaneEndpoint,
     networking: { dnsDomain, podSubnet, serviceSubnet },
-    ...Object.fromEntries(given),
+    ...Object.fromEntries(componentSections),
   });
 }
 

@@ -33,6 +33,7 @@ const kubeadmGates = [
  */
 export function checkFeatureGatesField(gates: unknown): FieldCheckResult {
   if (!isRecord(gates)) return { rejected: 'want names with true or false' };
+
   for (const [name, value] of Object.entries(gates)) {
     if (typeof value !== 'boolean') return { rejected: `${name} must be true or false` };
     if (name === 'RootlessControlPlane' && value)

@@ -55,8 +55,10 @@ export function parseConfig(text: string, path: string, warn?: (warning: string)
     const part = partOf(value, path);
     if (seen.has(part)) throw new ConfigError(`${path}: there are two documents of kind ${String(value['kind'])}; merge them`);
     seen.add(part);
-    if (part !== 'kubelet' && part !== 'proxy' && part !== 'settings')
+
+    if (part !== 'kubelet' && part !== 'proxy' && part !== 'settings') {
       for (const warning of checkFields(value, part, path)) warn?.(warning);
+    }
     config[part] = value;
   }
   return config;
@@ -76,13 +78,15 @@ function partOf({ apiVersion, kind }: Fields, path: string): keyof KubeadmConfig
     throw new ConfigError(`${path}: a document has no kind; add "kind: Settings", or kubeadm's apiVersion and kind`);
   if (kind === 'KubeletConfiguration' && apiVersion === 'kubelet.config.k8s.io/v1beta1') return 'kubelet';
   if (kind === 'KubeProxyConfiguration' && apiVersion === 'kubeproxy.config.k8s.io/v1alpha1') return 'proxy';
-  const [found = '', version = ''] = String(apiVersion).split('/');
-  if (found !== group)
+
+  const [givenGroup = '', version = ''] = String(apiVersion).split('/');
+  if (givenGroup !== group)
     throw new ConfigError(`${path}: ${String(kind)} of ${String(apiVersion)} is not supported; the API group must be ${group}`);
   if (!versions.includes(version))
     throw new ConfigError(
       `${path}: ${group}/${version} is not a supported version (${versions.join(', ')}); convert the file to one of these, or upgrade Flotilla`,
     );
+
   const part = parts[String(kind)];
   if (part === undefined) throw new ConfigError(`${path}: unknown kind "${String(kind)}", want ${Object.keys(parts).join(', ')}`);
   return part;

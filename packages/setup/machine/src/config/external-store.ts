@@ -20,14 +20,17 @@ export function readStoreSettings(
     if (wrong !== undefined) throw new ConfigError(`--store-hosts: "${wrong}" is not an IPv4 address`);
     return storeHosts.length === 0 ? {} : { storeHosts };
   }
+
   if (has('etcd.local') || storeHosts.length > 0)
     throw new ConfigError(
       `etcd.external cannot be combined with ${has('etcd.local') ? 'etcd.local' : '--store-hosts'}; remove one`,
     );
+
   const endpoints = textsAt(cluster, 'etcd.external.endpoints');
   if (endpoints.length === 0) throw new ConfigError('etcd.external.endpoints: list at least one URL');
   const wrong = endpoints.find((url) => !/^https?:\/\/[^/]/.test(url) || !URL.canParse(url));
   if (wrong !== undefined) throw new ConfigError(`etcd.external.endpoints: invalid URL "${wrong}", want https://host:port`);
+
   const store: { -readonly [Field in keyof ExternalStore]: ExternalStore[Field] } = { endpoints };
   for (const field of ['caFile', 'certFile', 'keyFile'] as const) {
     const path = textAt(cluster, `etcd.external.${field}`);

@@ -44,10 +44,12 @@ export function checkDocument(document: Readonly<Record<string, unknown>>, rules
     if (rule === true || value === null) return [];
     if (typeof rule === 'string') return applyFieldCheck(subject, { ignored: rule });
     if (typeof rule === 'function') return applyFieldCheck(subject, rule(value));
+
     if (isList(rule)) {
       if (!Array.isArray(value)) throw new ConfigError(`${subject} must be a list`);
       return value.flatMap((item, i) => check(item, rule[0], `${path}[${i}]`));
     }
+
     if (!isRecord(value)) throw new ConfigError(`${subject} must be an object`);
     return Object.entries(value).flatMap(([field, inner]) => {
       const innerPath = path === '' ? field : `${path}.${field}`;
@@ -57,6 +59,7 @@ export function checkDocument(document: Readonly<Record<string, unknown>>, rules
       return check(inner, innerRule, innerPath);
     });
   };
+
   return check(document, { apiVersion: true, kind: true, ...rules }, '');
 }
 

@@ -81,9 +81,11 @@ export function readKubeadmFlags(
 ): KubeadmOptions {
   const warnings = flagsOf(verb).flatMap(({ flags, verdict }) => {
     const name = /--(\S+)/.exec(flags)?.[1] ?? '';
-    const value = given[name.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase())];
+    const camelCaseName = name.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
+    const value = given[camelCaseName];
     return value === undefined ? [] : applyFieldCheck(`--${name}`, verdict(String(value)));
   });
+
   const skipped = [...listAt(given, 'skipPhases'), ...listAt(config, 'skipPhases')].map(String);
   const required = skipped.find((phase) => !skippable[verb].some((optional) => optional === phase));
   if (required !== undefined)

@@ -2,9 +2,9 @@ import { isComponentPort, type Machine } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { formerNetwork, type NetworkSettings, type PodRouting, podRoutings } from '@flotilla/system';
 
-/** The tunnel needs nothing of the network but its port, and this DNS port leaves 53 to the host and to Services. */
+/** VXLAN requires only that the network passes its port. The DNS port leaves port 53 free for the host and for Services. */
 export const defaultNetwork = { podRouting: 'vxlan', dnsPort: 10_053 } as const;
-/** Gateways' ports begin here, and node ports and ephemeral ports follow. */
+/** The DNS port must be below this one, where the Gateways' ports begin. Node ports and ephemeral ports are higher still. */
 const dnsPortEnd = 13_616;
 
 export interface NetworkFlags {
@@ -21,10 +21,17 @@ export interface NetworkChange {
 export function readNetworkFlags(flags: NetworkFlags, apiPort = 6_443): NetworkChange {
   const podRouting = podRoutings.find((routing) => routing === flags.podRouting);
   if (podRouting !== flags.podRouting) throw new ConfigError(`--pod-routing: want vxlan or direct, not "${flags.podRouting}"`);
-  const dnsPort = flags.dnsPort === undefined ? undefined : Number(/^\d+$/.exec(flags.dnsPort)?.[0] ?? 0);
-  if (dnsPort !== undefined && (dnsPort < 1 || dnsPort >= dnsPortEnd || dnsPort === apiPort || isComponentPort(dnsPort)))
-    throw new ConfigError(`--dns-port: want a port below ${dnsPortEnd} that no other component uses, not "${flags.dnsPort}"`);
+
+  const dnsPort = flags.dnsPort === undefined ? undefined : readDnsPort(flags.dnsPort, apiPort);
   return { ...(podRouting !== undefined && { podRouting }), ...(dnsPort !== undefined && { dnsPort }) };
+}
+
+function readDnsPort(text: string, apiPort: number): number {
+  const port = Number(text);
+  const isInRange = /^\d+$/.test(text) && port >= 1 && port < dnsPortEnd;
+  if (!isInRange || port === apiPort || isComponentPort(port))
+    throw new ConfigError(`--dns-port: want a port below ${dnsPortEnd} that no other component uses, not "${text}"`);
+  return port;
 }
 
 export function hasNetwork(
@@ -35,7 +42,10 @@ export function hasNetwork(
 }
 
 export function changeNetworkCommand({ podRouting, dnsPort }: NetworkChange): string {
-  return `flotilla change network${podRouting === undefined ? '' : ` --pod-routing ${podRouting}`}${dnsPort === undefined ? '' : ` --dns-port ${dnsPort}`}`;
+  let command = 'flotilla change network';
+  if (podRouting !== undefined) command += ` --pod-routing ${podRouting}`;
+  if (dnsPort !== undefined) command += ` --dns-port ${dnsPort}`;
+  return command;
 }
 
 /**
@@ -44,6 +54,7 @@ export function changeNetworkCommand({ podRouting, dnsPort }: NetworkChange): st
  */
 export function initialNetwork(wanted: NetworkChange, before: Machine | undefined, nowMs: number): NetworkSettings | undefined {
   if (before === undefined) return { ...defaultNetwork, ...wanted, revision: Math.floor(nowMs) };
+
   const { network } = before.settings;
   if (!hasNetwork(network ?? formerNetwork, wanted))
     throw new ConfigError(`"init" cannot change the network of a cluster that exists; run "${changeNetworkCommand(wanted)}"`);

@@ -46,11 +46,14 @@ export function initialWireguard(
   apiPort = 6_443,
 ): WireguardSettings | undefined {
   if (before === undefined) return flag === true ? { enabled: true, revision: Math.floor(nowMs), apiPort } : undefined;
+
   const { wireguard } = before.settings;
-  if (flag !== undefined && flag !== (wireguard?.enabled ?? false))
+  const isEnabled = wireguard?.enabled ?? false;
+  if (flag !== undefined && flag !== isEnabled)
     throw new ConfigError(
       `--wireguard cannot change a cluster that exists; run "flotilla change wireguard ${flag ? 'on' : 'off'}"`,
     );
+
   if (wireguard === undefined || wireguard.apiPort === apiPort) return wireguard;
   return { ...wireguard, apiPort, revision: wireguard.revision + 1 };
 }

@@ -46,17 +46,22 @@ export function parseToken(text: string): BootstrapToken {
  * @throws RangeError if too few remain
  */
 export function generateToken(bytes: Uint8Array): string {
-  const fair = [...bytes].filter((byte) => byte < 256 - (256 % letters.length)).map((byte) => letters[byte % letters.length]);
-  if (fair.length < 22) throw new RangeError('not enough random bytes');
-  return `${fair.slice(0, 6).join('')}.${fair.slice(6, 22).join('')}`;
+  const unbiasedBelow = 256 - (256 % letters.length);
+  const characters = [...bytes].filter((byte) => byte < unbiasedBelow).map((byte) => letters[byte % letters.length]);
+  if (characters.length < 22) throw new RangeError('not enough random bytes');
+
+  const id = characters.slice(0, 6).join('');
+  const secret = characters.slice(6, 22).join('');
+  return `${id}.${secret}`;
 }
 
 /** @throws ConfigError for an unknown usage or a malformed group */
 export function checkTokenOptions({ usages, groups }: Pick<TokenOptions, 'usages' | 'groups'>): void {
   const unknown = usages.find((usage) => !(tokenUsages as readonly string[]).includes(usage));
   if (unknown !== undefined) throw new ConfigError(`--usages: want signing and authentication, not "${unknown}"`);
-  const group = groups.find((name) => !groupFormat.test(name));
-  if (group !== undefined) throw new ConfigError(`--groups: "${group}" is not of the form "system:bootstrappers:…"`);
+
+  const malformed = groups.find((name) => !groupFormat.test(name));
+  if (malformed !== undefined) throw new ConfigError(`--groups: "${malformed}" is not of the form "system:bootstrappers:…"`);
 }
 
 export function tokenSecret({ id, secret }: BootstrapToken, options: TokenOptions): Secret {

@@ -25,8 +25,8 @@ export function signatureBy({ id }: BootstrapToken, data: Readonly<Record<string
 }
 
 /**
- * The server is not trusted yet. Verifies the JWS signature with the bootstrap token, then the CA
- * against the pinned hashes.
+ * Verifies the cluster-info of a server that is not trusted yet: first the JWS signature with the bootstrap token, then
+ * the CA against the pinned hashes.
  * @param data the ConfigMap's data
  * @param pins in the format of `publicKeyHash`; if empty, any CA is accepted
  * @throws ConfigError naming the check that failed
@@ -42,6 +42,7 @@ export function verifyClusterInfo(
       `the cluster-info ConfigMap is not signed with this token: the token secret is wrong, or this is a different server; ` +
         `"flotilla token create --print-join-command" on a control plane prints the right command`,
     );
+
   const info = parseClusterInfo(data);
   const hash = publicKeyHash(info.ca);
   if (pins.length > 0 && pinnedCas(info, pins).length === 0)
@@ -52,7 +53,7 @@ export function verifyClusterInfo(
   return info;
 }
 
-/** During a rotation there are two CAs, and a join command pins one of them. */
+/** The CA certificates that match a pin. During a rotation there are two CAs, and a join command pins one of them. */
 export function pinnedCas({ ca }: ClusterInfo, pins: readonly string[]): readonly string[] {
   return certificatesIn(ca)
     .map(String)
@@ -78,8 +79,8 @@ export function parseClusterInfo(
   const config = parseConfig(kubeconfig, { allowsDuplicates: true }) as {
     readonly clusters?: readonly { readonly cluster?: Readonly<Record<string, string | undefined>> }[];
   } | null; // The cast trusts the kubeconfig, which the cluster's creator wrote.
-  const { server, 'certificate-authority-data': authority } = config?.clusters?.[0]?.cluster ?? {};
-  if (server === undefined || authority === undefined)
+  const { server, 'certificate-authority-data': caData } = config?.clusters?.[0]?.cluster ?? {};
+  if (server === undefined || caData === undefined)
     throw new ConfigError(`${source} has no server with certificate-authority-data`);
-  return { server, ca: Buffer.from(authority, 'base64').toString() };
+  return { server, ca: Buffer.from(caData, 'base64').toString() };
 }

@@ -36,10 +36,10 @@ export function readTokens(
     if (expires !== undefined && (ttlMs !== undefined || Number.isNaN(Date.parse(expires))))
       throw new ConfigError(`bootstrapTokens: expires must be a time such as 2030-01-01T00:00:00Z, and excludes ttl`);
 
+    // A token with a TTL of 0 never expires.
     let { expiresMs } = defaults;
     if (expires !== undefined) expiresMs = Date.parse(expires);
-    else if (ttlMs === 0)
-      expiresMs = undefined; // It never expires.
+    else if (ttlMs === 0) expiresMs = undefined;
     else if (ttlMs !== undefined) expiresMs = nowMs + ttlMs;
 
     const options = {
