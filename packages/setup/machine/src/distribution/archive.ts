@@ -61,10 +61,13 @@ export function verifiedArchives(
   const advice = 'download a release, or build one in a checkout of the source with "scripts/pnpm dist"';
   if (!existsSync(path)) throw new ConfigError(`--archive: ${path} does not exist; ${advice}`);
   if (!statSync(path).isDirectory()) return [verifiedFile(path)];
+
   const list = join(path, checksumsFile);
   if (!existsSync(list))
     throw new ConfigError(`--archive: ${path} is not a release, because it has no ${checksumsFile}; ${advice}`);
-  const [first, ...others] = [...parseChecksums(readFileSync(list, 'utf8')).keys()]
+
+  const listedNames = [...parseChecksums(readFileSync(list, 'utf8')).keys()];
+  const [first, ...others] = listedNames
     .map((name) => join(path, name))
     .filter((file) => wanted.some((architecture) => architecture === architectureOf(file)) && existsSync(file))
     .map(verifiedFile);
@@ -88,8 +91,10 @@ function verifiedFile(path: string): Archive {
     throw new ConfigError(
       `--archive: want a release's directory or a file named flotilla-VERSION-linux-ARCH.tar.gz, not "${path}"`,
     );
+
   const list = join(dirname(path), checksumsFile);
   if (!existsSync(list)) throw new ConfigError(`--archive: ${list} does not exist; copy it from the release`);
+
   const sha256 = sha256Of(path);
   if (sha256 !== listedChecksum(readFileSync(list, 'utf8'), basename(path)))
     throw new ConfigError(`--archive: ${path} does not match ${list}; copy both from the release again`);
@@ -120,10 +125,9 @@ export function installedArchive(): Archive | undefined {
 export async function upgradeToArchive({ path, sha256 }: Archive, stateDir: string, flags: readonly string[]): Promise<number> {
   const prefix = isInstalledFromArchive() ? ['--prefix', resolve(checkoutRoot, '../../..')] : [];
   const args = [installScript, '--archive', path, '--sha256', sha256, ...prefix, 'upgrade', 'apply', ...flags];
+
   process.on('SIGINT', () => {}); // Ignore Ctrl-C here: install.sh receives it too, and rolls back.
-  const [code] = await once(
-    spawn('sh', args, { stdio: 'inherit', env: { ...process.env, FLOTILLA_STATE_DIR: stateDir } }),
-    'exit',
-  );
+  const installer = spawn('sh', args, { stdio: 'inherit', env: { ...process.env, FLOTILLA_STATE_DIR: stateDir } });
+  const [code] = await once(installer, 'exit');
   return code ?? 1;
 }

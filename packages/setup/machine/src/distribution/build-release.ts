@@ -36,11 +36,13 @@ export async function buildRelease(plan: ReleasePlan): Promise<readonly string[]
   mkdirSync(output, { recursive: true });
   const checksumsOf = (names: readonly string[]) => names.map((name) => `${sha256Of(join(output, name))}  ${name}`).join('\n');
   const archives = await Promise.all(runtimes.map((runtime) => buildArchive(plan, packaged, runtime)));
+
   const script = readFileSync(installScript, 'utf8')
     .replace(/^checksums=''$/m, () => `checksums=${shellQuote(checksumsOf(archives))}`)
     .replace(/^url=''$/m, () => `url=${shellQuote(url)}`);
   writeFileSync(join(output, 'install.sh'), script, { mode: 0o755 });
   copyFileSync(npmPackage, join(output, basename(npmPackage)));
+
   const names = [...archives, basename(npmPackage), 'install.sh'];
   writeFileSync(join(output, checksumsFile), `${checksumsOf(names)}\n`);
   return [...names, checksumsFile].map((name) => join(output, name));

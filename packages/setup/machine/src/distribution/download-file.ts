@@ -10,6 +10,7 @@ const silenceMsMax = 60_000;
 /** Downloads a URL through the proxy that the environment names. Redirects must lead to HTTPS. */
 export async function downloadFile(url: URL, path: string, environment = process.env): Promise<void> {
   if (url.protocol === 'file:') return copyFile(url, path);
+
   const proxyOf = proxyFromEnvironment(environment);
   const client = new HttpClient(
     { router: (to) => [{ proxy: proxyOf(to) }], tls: { ca: trustedCas() } },

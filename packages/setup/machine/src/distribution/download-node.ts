@@ -7,7 +7,7 @@ import { type Architecture, listedChecksum, sha256Of } from './archive.js';
 import { downloadFile } from './download-file.js';
 
 const dockerfile = readFileSync(join(checkoutRoot, 'packages/cli/Dockerfile'), 'utf8');
-/** The Node.js of the archives is that of the image. It is pinned in the Dockerfile, which can read no other file. */
+/** The archives have the same Node.js version as the image. The Dockerfile pins it, because it cannot read another file. */
 export const nodeVersion = `v${defined(/^ARG NODE_VERSION=(\S+)$/m.exec(dockerfile)?.[1], 'the Dockerfile pins Node.js')}`;
 export const officialNodeUrl = 'https://nodejs.org/dist';
 
@@ -28,6 +28,7 @@ export async function downloadNode(mirror: string, architecture: Architecture, d
     }
     return path;
   };
+
   const name = `node-${nodeVersion}-linux-${architecture === 'amd64' ? 'x64' : architecture}.tar.gz`;
   const expected = listedChecksum(readFileSync(await download('SHASUMS256.txt'), 'utf8'), name);
   const path = await download(name);

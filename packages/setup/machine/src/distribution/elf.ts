@@ -22,9 +22,11 @@ const tags = { end: 0, needed: 1, strings: 5, rpath: 15, runpath: 29, versionNee
 /** The byte offsets of the fields that are read, in each structure. */
 const header = { machine: 18, segments: 32, segmentBytes: 54, segmentCount: 56 };
 const segment = { type: 0, offset: 8, address: 16, size: 32 };
-const dynamicEntry = { tag: 0, value: 8, end: 16 };
+const dynamicEntry = { tag: 0, value: 8 };
 const versionNeed = { firstVersion: 8, next: 12 };
 const version = { name: 8, next: 12 };
+
+const dynamicEntryBytes = 16;
 
 /**
  * @param name the file's name in an error
@@ -90,7 +92,7 @@ function readSegments(file: Buffer): readonly Readonly<Record<keyof typeof segme
 
 function readDynamicEntries(file: Buffer, start: number): readonly { readonly tag: number; readonly value: number }[] {
   const entries = [];
-  for (let at = start; ; at += dynamicEntry.end) {
+  for (let at = start; ; at += dynamicEntryBytes) {
     const tag = readUInt64(file, at + dynamicEntry.tag);
     if (tag === tags.end) return entries;
     entries.push({ tag, value: readUInt64(file, at + dynamicEntry.value) });

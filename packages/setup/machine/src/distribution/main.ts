@@ -42,16 +42,20 @@ const {
 const scratch = mkdtempSync(join(tmpdir(), 'flotilla-dist-'));
 try {
   const sources = (node ?? []).map((path) => resolve(path));
-  if (node === undefined)
+  if (node === undefined) {
     for (const architecture of new Set(arch)) sources.push(await downloadNode(nodeMirror, architecture, scratch));
+  }
+
   const runtimes: NodeRuntime[] = [];
   for (const source of sources) runtimes.push(await readNodeRuntime(source, scratch));
   if (new Set(runtimes.map(({ architecture }) => architecture)).size < runtimes.length)
     throw new ConfigError('--node: pass only one Node.js for each architecture');
+
   const warnings = runtimes.flatMap((runtime) => runtime.warnings);
-  // The manual's requirements for hosts are those of the pinned Node.js.
+  // A warning about the pinned Node.js is an error, because the manual's requirements for hosts are those of that build.
   if (node === undefined && warnings.length > 0) throw new ConfigError(warnings.join('; '));
   for (const warning of warnings) console.error(`Warning: ${warning}`);
+
   const npmPackage = await packInstallation(scratch);
   const paths = await buildRelease({ npmPackage, runtimes, url, output: resolve(output) });
   console.log(paths.join('\n'));

@@ -32,6 +32,7 @@ export async function readNodeRuntime(source: string, scratch: string): Promise<
   if (!existsSync(executable))
     throw new ConfigError(`${source} has no bin/node; pass a Node.js directory, or a tar archive of one`);
   checkVersion(root);
+
   const readBinary = (path: string): Elf => {
     const elf = readElf(readFileSync(path), `${relative(root, path)} of ${source}`);
     if (elf !== undefined) return elf;
@@ -52,14 +53,14 @@ export async function readNodeRuntime(source: string, scratch: string): Promise<
       else if (!systemLibrary.test(name)) missing.add(name);
     }
   }
+
   const license = licensePaths.map((path) => join(root, path)).find(existsSync);
   if (license !== undefined) files.set('LICENSE', license);
-  const warnings = [
-    ...(missing.size === 0
-      ? []
-      : [`${source} needs more of its hosts than glibc 2.28 and libstdc++: ${[...missing].join(', ')}`]),
-    ...(license === undefined ? [`${source} has no LICENSE; add one before you distribute the archive`] : []),
-  ];
+
+  const warnings: string[] = [];
+  if (missing.size > 0)
+    warnings.push(`${source} needs more of its hosts than glibc 2.28 and libstdc++: ${[...missing].join(', ')}`);
+  if (license === undefined) warnings.push(`${source} has no LICENSE; add one before you distribute the archive`);
   return { architecture, files, warnings };
 }
 
@@ -86,6 +87,7 @@ function unpackWithTar(archive: string, root: string): void {
 function checkVersion(root: string): void {
   const header = join(root, 'include/node/node_version.h');
   if (!existsSync(header)) return;
+
   const [, major, minor] = /NODE_MAJOR_VERSION (\d+)\s+#define NODE_MINOR_VERSION (\d+)/.exec(readFileSync(header, 'utf8')) ?? [];
   if (Number(major) < 20 || (Number(major) === 20 && Number(minor) < 19))
     throw new ConfigError(`Node.js ${major}.${minor} is too old; pass 20.19 or newer`);

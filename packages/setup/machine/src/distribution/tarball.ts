@@ -68,11 +68,16 @@ function belowTop(name: string): string {
 
 /** Writes the entries into an empty directory. */
 export function unpackEntries(entries: readonly TarballEntry[], directory: string): void {
-  // Links come last, so that nothing is written through one.
   for (const { name } of entries) mkdirSync(dirname(join(directory, name)), { recursive: true });
-  for (const { name, content, isExecutable, target } of entries)
+
+  for (const { name, content, isExecutable, target } of entries) {
     if (target === undefined) writeFileSync(join(directory, name), content, { mode: isExecutable ? 0o755 : 0o644 });
-  for (const { name, target } of entries) if (target !== undefined) symlinkSync(target, join(directory, name));
+  }
+
+  // Links come last, so that nothing is written through one.
+  for (const { name, target } of entries) {
+    if (target !== undefined) symlinkSync(target, join(directory, name));
+  }
 }
 
 /**
