@@ -23,15 +23,20 @@ export function balancedPorts(
   reserved: readonly number[],
 ): readonly PortMapping[] {
   const ports = new Map<string, PortMapping>();
-  const age = ({ metadata }: Service) => `${metadata.creationTimestamp} ${metadata.namespace}/${metadata.name}`;
-  for (const { spec } of services.toSorted((a, b) => (age(a) < age(b) ? -1 : 1))) {
+  const sortKey = ({ metadata }: Service) => `${metadata.creationTimestamp} ${metadata.namespace}/${metadata.name}`;
+  const oldestFirst = services.toSorted((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1));
+
+  for (const { spec } of oldestFirst) {
     const isLoadBalancer = spec.type === 'LoadBalancer' && spec.loadBalancerClass === undefined;
     for (const { protocol = 'TCP', nodePort = 0, port: servicePort } of spec.ports ?? []) {
       if (nodePort === 0 || (protocol !== 'TCP' && protocol !== 'UDP')) continue;
+
       const inside = nodes.map((node) => ({ host: node, port: nodePort }));
       const serve = (port: number) => ports.set(`${protocol} ${port}`, { protocol, outside: { host, port }, inside });
       serve(nodePort);
-      if (isLoadBalancer && !ports.has(`${protocol} ${servicePort}`) && !reserved.includes(servicePort)) serve(servicePort);
+
+      const isTaken = ports.has(`${protocol} ${servicePort}`) || reserved.includes(servicePort);
+      if (isLoadBalancer && !isTaken) serve(servicePort);
     }
   }
   return [...ports.values()];

@@ -38,6 +38,7 @@ export const daemon = defineDaemon<Options>({
     });
     const fixed = config.doors.map(({ outside, inside }) => ({ protocol: 'TCP' as const, outside, inside: [inside] }));
     ports.update(fixed);
+
     const health = await serveHealth({
       address: options.bindAddress,
       port: options.healthzPort,
@@ -60,27 +61,30 @@ export const daemon = defineDaemon<Options>({
     const nodes = factory.informer(resourceTypes.nodes);
 
     const { loadBalancerAddress, reservedPorts = [] } = options;
-    const ipv6Of = (address: string) =>
-      ofFamily(
-        nodes
-          .list()
-          .map(internalIps)
-          .find((ips) => ips.some((ip) => ip === address)) ?? [],
-        'IPv6',
-      );
+    const ipv6Of = (address: string) => {
+      const ipsByNode = nodes.list().map(internalIps);
+      const ipsOfNode = ipsByNode.find((ips) => ips.some((ip) => ip === address));
+      return ofFamily(ipsOfNode ?? [], 'IPv6');
+    };
     const servicePorts = () =>
       loadBalancerAddress === undefined
         ? nodePortMappings([...services.list()], config.nodes, options.anyNodeAddress, ipv6Of)
         : balancedPorts(services.list(), nodeAddresses(nodes.list()), loadBalancerAddress, reservedPorts.map(Number));
-    const sync = () => services.hasSynced && ports.update([...fixed, ...servicePorts()]);
+    const sync = () => {
+      if (services.hasSynced) ports.update([...fixed, ...servicePorts()]);
+    };
 
     const route = (node: Node) => {
       routeToPods(node).catch((error: unknown) => log.warn({ err: error }, "failed to add the route to a node's pod CIDR"));
       sync();
     };
     const network = (node: Node) => [node.spec?.podCIDRs, internalIps(node)].join();
+    const routeIfChanged = (before: Node, node: Node) => {
+      if (network(before) !== network(node)) route(node);
+    };
+
     if (loadBalancerAddress !== undefined) nodes.addHandler({ added: sync, updated: sync, deleted: sync });
-    else nodes.addHandler({ added: route, updated: (before, node) => network(before) !== network(node) && route(node) });
+    else nodes.addHandler({ added: route, updated: routeIfChanged });
     services.addHandler({ added: sync, updated: sync, deleted: sync });
     // Handlers see the initial list before hasSynced is true, so sync once more when it is.
     services.synced(signal).then(sync, () => {});

@@ -31,18 +31,21 @@ export function nodePortMappings(
     (spec.ports ?? []).flatMap(({ protocol: given = 'TCP', nodePort: port = 0, port: servicePort }): PortMapping[] => {
       const protocol = protocols.find((known) => known === given);
       if (port === 0 || protocol === undefined) return [];
-      const own = nodes.map(({ outside, inside }) => ({
+
+      const isIpv6Only = spec.ipFamilies?.join() === 'IPv6';
+      const perNode = nodes.map(({ outside, inside }) => ({
         protocol,
         outside: { host: outside, port },
-        inside: [{ host: spec.ipFamilies?.join() === 'IPv6' ? (ipv6Of(inside) ?? inside) : inside, port }],
+        inside: [{ host: isIpv6Only ? (ipv6Of(inside) ?? inside) : inside, port }],
       }));
-      const anywhere = { protocol, outside: { host: anyNode, port }, inside: own.flatMap(({ inside }) => inside) };
+      const anywhere = { protocol, outside: { host: anyNode, port }, inside: perNode.flatMap(({ inside }) => inside) };
       const balancers = (status?.loadBalancer?.ingress ?? []).flatMap(({ ip = '' }) =>
         ip.startsWith('127.') ? [{ ...anywhere, outside: { host: ip, port: servicePort } }] : [],
       );
-      const alternatives = [anywhere, ...own].map(({ outside }) => outside);
+
+      const alternatives = [anywhere, ...perNode].map(({ outside }) => outside);
       const key = `${metadata.namespace}/${metadata.name}`;
-      return [...own, anywhere, ...balancers].map((mapping) => ({
+      return [...perNode, anywhere, ...balancers].map((mapping) => ({
         ...mapping,
         owner: { key, isLoadBalancer: balancers.includes(mapping), alternatives },
       }));

@@ -10,8 +10,9 @@ import { familyOf, ofFamily, parseSubnet } from '@flotilla/base';
  * @throws Error with the output of `ip`
  */
 export async function routeToPods({ spec, status }: Node): Promise<void> {
-  for (const pods of [spec?.podCIDRs ?? spec?.podCIDR ?? []].flat().flatMap((text) => parseSubnet(text) ?? [])) {
-    const host = ofFamily(internalIps({ status }), familyOf(pods));
-    if (host !== undefined) await promisify(execFile)('ip', ['route', 'replace', pods, 'via', host]);
+  const podCidrs = [spec?.podCIDRs ?? spec?.podCIDR ?? []].flat().flatMap((text) => parseSubnet(text) ?? []);
+  for (const cidr of podCidrs) {
+    const nodeIp = ofFamily(internalIps({ status }), familyOf(cidr));
+    if (nodeIp !== undefined) await promisify(execFile)('ip', ['route', 'replace', cidr, 'via', nodeIp]);
   }
 }

@@ -49,21 +49,23 @@ export class PublishedPorts {
 
   /** Opens and closes ports so that exactly `wanted` is published. */
   update(wanted: readonly PortMapping[]): void {
-    const keys = new Map(wanted.map((published) => [portKey({ protocol: published.protocol, ...published.outside }), published]));
+    const wantedByKey = new Map(wanted.map((mapping) => [portKey({ protocol: mapping.protocol, ...mapping.outside }), mapping]));
+
     for (const [key, published] of this.#ports) {
-      if (keys.has(key)) continue;
+      if (wantedByKey.has(key)) continue;
       this.#ports.delete(key);
       published.cancelRetry?.();
       published.close?.();
     }
-    for (const [key, published] of keys) {
+
+    for (const [key, mapping] of wantedByKey) {
       const known = this.#ports.get(key);
       if (known !== undefined) {
-        known.wanted = published;
+        known.wanted = mapping;
         continue;
       }
-      this.#ports.set(key, { wanted: published, close: undefined, failures: 0, cancelRetry: undefined });
-      this.#request(published);
+      this.#ports.set(key, { wanted: mapping, close: undefined, failures: 0, cancelRetry: undefined });
+      this.#request(mapping);
     }
   }
 
@@ -78,8 +80,10 @@ export class PublishedPorts {
   #report(published: PublishedPort, cause = '', isPrivileged = false): void {
     const { protocol, outside, owner } = published.wanted;
     const nowMs = this.#context.clock.monotonicMs();
-    if (owner === undefined || nowMs - (published.reportedMs ?? Number.NEGATIVE_INFINITY) < reportIntervalMs) return;
+    const wasJustReported = published.reportedMs !== undefined && nowMs - published.reportedMs < reportIntervalMs;
+    if (owner === undefined || wasJustReported) return;
     published.reportedMs = nowMs;
+
     const open = owner.alternatives.find((address) => this.#ports.get(portKey({ protocol, ...address }))?.close !== undefined);
     const fix = isPrivileged
       ? `run "sudo sysctl net.ipv4.ip_unprivileged_port_start=${outside.port}"`
@@ -94,17 +98,20 @@ export class PublishedPorts {
       socket?.close(); // the port was unpublished meanwhile
       return;
     }
+
     const { clock, random, log } = this.#context;
     if (socket === undefined) {
-      if (published.failures++ === 0) log.warn({ door: key, refused }, 'cannot publish a port; retrying');
+      published.failures++;
       // Report only from the second failure on, so that the event can name the Service's other ports, which
       // are open by then.
+      if (published.failures === 1) log.warn({ door: key, refused }, 'cannot publish a port; retrying');
       else this.#report(published, refused, isPrivileged);
-      published.cancelRetry = clock.after(backoffMs(published.failures, reopenRetry, random), () =>
-        this.#request(published.wanted),
-      );
+
+      const delayMs = backoffMs(published.failures, reopenRetry, random);
+      published.cancelRetry = clock.after(delayMs, () => this.#request(published.wanted));
       return;
     }
+
     published.failures = 0;
     const targets = () => published.wanted.inside;
     published.close =
