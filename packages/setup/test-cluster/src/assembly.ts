@@ -110,6 +110,7 @@ function asLeader(
   const { clock, random, log, signal } = context;
   return withClient(context, access, component, (client) => {
     if (!leaderElect) return lead(client, signal);
+
     const lock = leaseLock(client.resource(resourceTypes.leases), leaseNamespace, component);
     const identity = `${component}_${randomSuffix(random, 10)}`;
     const standBy = whileWaiting && ((waiting: AbortSignal) => whileWaiting(client, waiting));

@@ -24,6 +24,7 @@ export class Component {
     setMaxListeners(0, signal);
     const clock: Clock = { ...systemClock, after: (delayMs, fn) => this.#after(delayMs, fn) };
     const log = reporter.log === undefined ? silentLogger : lineLogger(name, reporter.log, signal);
+
     const exited = (cause: unknown) => {
       this.#hasEnded = true;
       for (const cancel of this.#timers) cancel();
@@ -40,11 +41,13 @@ export class Component {
 
   #after(delayMs: number, fn: () => void): Cancel {
     if (this.#hasEnded) return () => {};
+
+    const effectiveMs = this.#stopping.signal.aborted ? Math.min(delayMs, stoppingDelayMsMax) : delayMs;
     const cancel = () => {
       this.#timers.delete(cancel);
       clear();
     };
-    const clear = systemClock.after(this.#stopping.signal.aborted ? Math.min(delayMs, stoppingDelayMsMax) : delayMs, () => {
+    const clear = systemClock.after(effectiveMs, () => {
       this.#timers.delete(cancel);
       fn();
     });

@@ -9,7 +9,12 @@ export function deferredWire(wire: Wire): Wire {
     send(request, listener) {
       let isAbandoned = false;
       let abandon = () => {};
-      const later = (deliver: () => void) => void setImmediate(() => isAbandoned || deliver());
+      const later = (deliver: () => void): void => {
+        setImmediate(() => {
+          if (!isAbandoned) deliver();
+        });
+      };
+
       later(() => {
         abandon = wire.send(request, {
           head: (code, headers) => later(() => listener.head(code, headers)),

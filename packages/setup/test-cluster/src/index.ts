@@ -34,7 +34,9 @@ async function open(
   const { files, fates, nodes } = running;
   const ca = credentials.ca.cert;
   const apply = (objects: readonly LoadedObject[], webhookPort: number | undefined) => {
-    if (webhookPort !== undefined) for (const { object } of objects) redirectWebhooks(object, webhookPort, ca);
+    if (webhookPort !== undefined) {
+      for (const { object } of objects) redirectWebhooks(object, webhookPort, ca);
+    }
     return applyObjects(admin, objects);
   };
   await apply(initial, options.webhookPort);

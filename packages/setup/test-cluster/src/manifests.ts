@@ -38,10 +38,12 @@ export function loadManifests(manifests: readonly Manifest[], warn?: (line: stri
     const source = `manifests[${index}]`;
     const path = pathOf(manifest, source);
     if (path === undefined) return parseManifests(jsonText(manifest), source).map((object) => ({ object, source }));
+
     const objects = filesAt(path).flatMap((file) => readManifests(file, warn).map((object) => ({ object, source: file })));
     if (objects.length === 0) throw new ConfigError(`${path} has no objects; pass a YAML or JSON file, or a directory of them`);
     return objects;
   });
+
   const rank = ({ object }: LoadedObject) => ranks.get(object.kind) ?? 0;
   return loaded.sort((a, b) => rank(a) - rank(b));
 }
@@ -79,6 +81,7 @@ export async function applyObjects(admin: Admin, objects: readonly LoadedObject[
       checkAppliedName(object, type, client.defaultNamespace, source);
       const resource = client.resource<Definition>(type);
       await resource.patch(name, { ...object, metadata }, { type: 'apply', namespace, fieldManager: 'flotilla', force: true });
+
       if (object.kind === 'Namespace' && type.group === '') await untilNamespaceIsUsable(admin, name);
       if (object.kind === 'CustomResourceDefinition')
         await waitUntil(admin, 'it is established', async () => isEstablished(await resource.get(name)));

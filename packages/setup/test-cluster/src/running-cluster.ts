@@ -79,12 +79,14 @@ export class RunningCluster {
     this.#controlPlane.push(
       new Component('scheduler', reporter, (context) => runScheduler(context, accessOf(users.scheduler), false)),
     );
+
     for (const [index, name] of nodeNames.entries()) {
       const address = `192.0.2.${index + 1}`; // node addresses come from TEST-NET-1, which is reserved and not routed
       const access = accessOf(users.node(name));
       const rootDir = this.files.path(name);
       this.nodes.push(new SimulatedNode({ name, address, rootDir, access, admin, fates: this.fates, reporter }));
     }
+
     await untilNamespaceIsUsable(admin, 'default');
     for (const node of this.nodes) await node.untilReady();
     return { server, admin };

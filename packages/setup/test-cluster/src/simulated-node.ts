@@ -82,6 +82,7 @@ export class SimulatedNode {
     return this.#kubelet.stop();
   }
 
+  /** Runs a change after the earlier ones have finished, so that `fail` and `recover` never overlap. */
   #inTurn(change: () => Promise<void>): Promise<void> {
     const result = this.#lastChange.then(() => {
       this.#options.admin.signal.throwIfAborted();
