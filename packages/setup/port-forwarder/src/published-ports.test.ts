@@ -3,7 +3,7 @@ import { createSocket, type Socket as DatagramSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { silentLogger } from '@flotilla/base';
+import { ManualClock, silentLogger } from '@flotilla/base';
 import { systemClock, systemRandom } from '@flotilla/process';
 import { type ListenRequest, type ListenResponse, portKey } from '@flotilla/system';
 import { until } from '@flotilla/testing';
@@ -142,3 +142,29 @@ test('a LoadBalancer Service whose port cannot be bound gets an event that names
   });
   assert.equal(event, 'shop/web: in use; use 127.10.1.1:30080 instead, or stop the program that uses the port');
 });
+
+for (const order of [
+  ['opened', 'refused'],
+  ['refused', 'opened'],
+])
+  test(`a port that was requested twice is not retried after it is ${order.join(' and ')}`, (t) => {
+    const clock = new ManualClock();
+    const request = t.mock.fn();
+    let respond: Parameters<SocketOpener['onResponse']>[0] = () => {};
+    const onResponse = (listener: typeof respond) => {
+      respond = listener;
+    };
+    const ports = new PublishedPorts({ request, onResponse }, { ...context, clock });
+    t.after(() => ports.close());
+
+    const mapping = { protocol: 'TCP', outside, inside: [] } as const;
+    for (const wanted of [[mapping], [], [mapping]]) ports.update(wanted);
+    const door = 'TCP 127.0.0.1:30080';
+    for (const response of order) {
+      if (response === 'opened') respond({ door }, createServer());
+      else respond({ door, refused: 'in use' }, undefined);
+    }
+
+    clock.advance(600_000);
+    assert.deepEqual([request.mock.callCount(), ports.closed], [2, 0]);
+  });

@@ -99,6 +99,13 @@ export class PublishedPorts {
       return;
     }
 
+    // A port that is unpublished and published again before its response has two requests, and one of them fails.
+    published.cancelRetry?.();
+    if (published.close !== undefined) {
+      socket?.close();
+      return;
+    }
+
     const { clock, random, log } = this.#context;
     if (socket === undefined) {
       published.failures++;
