@@ -25,11 +25,11 @@ export interface KubeadmConfig {
 
 const group = 'kubeadm.k8s.io';
 const versions = ['v1beta3', 'v1beta4'];
-const parts: Readonly<Record<string, ConfigPart>> = {
-  ClusterConfiguration: 'cluster',
-  InitConfiguration: 'init',
-  JoinConfiguration: 'join',
-};
+const parts: ReadonlyMap<unknown, ConfigPart> = new Map([
+  ['ClusterConfiguration', 'cluster'],
+  ['InitConfiguration', 'init'],
+  ['JoinConfiguration', 'join'],
+]);
 
 /** @throws ConfigError naming the file and what is wrong in it */
 export function readConfigFile(path: string): KubeadmConfig {
@@ -87,8 +87,8 @@ function partOf({ apiVersion, kind }: Fields, path: string): keyof KubeadmConfig
       `${path}: ${group}/${version} is not a supported version (${versions.join(', ')}); convert the file to one of these, or upgrade Flotilla`,
     );
 
-  const part = parts[String(kind)];
-  if (part === undefined) throw new ConfigError(`${path}: unknown kind "${String(kind)}", want ${Object.keys(parts).join(', ')}`);
+  const part = parts.get(kind);
+  if (part === undefined) throw new ConfigError(`${path}: unknown kind "${String(kind)}", want ${[...parts.keys()].join(', ')}`);
   return part;
 }
 

@@ -153,6 +153,7 @@ etcd: { external: { endpoints: ["https://e:2379"], caFile: /e/ca.crt } }`;
       [['controlPlaneEndpoint', 'controlPlaneEnd'], /unknown field "controlPlaneEnd" of ClusterConfiguration/],
       [['podSubnet', 'podSub'], /unknown field "networking.podSub"/],
       [['kind: Init', 'kind: Reset'], /unknown kind "ResetConfiguration"/],
+      [['kind: InitConfiguration', 'kind: constructor'], /unknown kind "constructor"/],
       [['kubeadm.k8s.io', 'example.com'], /example.com\/v1beta4 is not supported/],
       [['networking: {', 'networking: {{'], /f: /],
     ] as const)
