@@ -9,12 +9,15 @@ export async function getBlob(request: RegistryRequest): Promise<RegistryRespons
   const digest = checkedDigest(reference);
   const found = await findBlob(request, digest);
   if (found === undefined) throw new RegistryError(404, 'BLOB_UNKNOWN', `there is no blob ${digest}`);
+
   const { node, size } = found;
   const headers = { 'content-type': 'application/octet-stream', 'docker-content-digest': digest, 'content-length': size };
   if (message.method === 'HEAD') return { status: 200, headers };
-  // Other forms of the header may be ignored.
+
+  // A server may ignore a Range header, so any other form gets the whole blob.
   const [, first, last] = /^bytes=(\d{1,15})-(\d{1,15})?$/.exec(message.headers.range ?? '') ?? [];
   if (first === undefined) return { status: 200, headers, body: await node.read(digest) };
+
   const [start, end] = [Number(first), Math.min(Number(last ?? size), size - 1)];
   if (start > end) return { status: 416, headers: { 'content-range': `bytes */${size}` } };
   const ranged = { ...headers, 'content-length': end - start + 1, 'content-range': `bytes ${start}-${end}/${size}` };

@@ -15,6 +15,9 @@ export interface ClientRules {
 /** The kernel may skip a line of its socket table while other sockets open and close. */
 const lookupsMax = 3;
 const established = '01';
+/** The columns of /proc/net/tcp and /proc/net/tcp6. */
+const userIdColumn = 7;
+const inodeColumn = 9;
 
 /**
  * Returns a check of who sent a request; see the decision record "A registry on loopback". It throws RegistryError.
@@ -48,13 +51,11 @@ async function peerUserId({ remoteAddress = '', remotePort = 0, localAddress = '
     ] as const) {
       const text = (await readFile(`/proc/net/${table}`, 'utf8').catch(ignoreCodes('ENOENT'))) ?? '';
       const ends = ` ${prefix}${endpoint(remoteAddress, remotePort)} ${prefix}${endpoint(localAddress, localPort)} ${established} `;
-      const [, , , , , , , userId, , inode] =
-        text
-          .split('\n')
-          .find((line) => line.includes(ends))
-          ?.trim()
-          .split(/\s+/) ?? [];
-      if (userId !== undefined && inode !== '0') return Number(userId);
+      const row = text.split('\n').find((line) => line.includes(ends));
+      const columns = row?.trim().split(/\s+/) ?? [];
+      const userId = columns[userIdColumn];
+      const isClosed = columns[inodeColumn] === '0';
+      if (userId !== undefined && !isClosed) return Number(userId);
     }
   }
   return undefined;
@@ -64,6 +65,7 @@ function endpoint(address: string, port: number): string {
   return `${word(address.split('.').map(Number))}:${port.toString(16).padStart(4, '0').toUpperCase()}`;
 }
 
+/** Formats four bytes as the socket tables do: in hexadecimal, and in this machine's byte order. */
 function word(bytes: readonly number[]): string {
   return Buffer.from(endianness() === 'LE' ? bytes.toReversed() : bytes)
     .toString('hex')

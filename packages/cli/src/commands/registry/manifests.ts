@@ -42,11 +42,14 @@ export async function putManifest(request: RegistryRequest): Promise<RegistryRes
 export async function listTags({ storage, name, repository, query }: RegistryRequest): Promise<RegistryResponse> {
   const images = await storage.images(repository);
   if (images.length === 0) throw new RegistryError(404, 'NAME_UNKNOWN', `there is no repository ${name}`);
+
   const all = images.flatMap((image) => (image.name.includes('@') ? [] : image.name.slice(repository.length + 1)));
   const rest = all.filter((tag) => tag > (query.get('last') ?? '')).sort();
   const tags = rest.slice(0, /^\d+$/.test(query.get('n') ?? '') ? Number(query.get('n')) : undefined);
-  const next = tags.length > 0 && tags.length < rest.length && `/v2/${name}/tags/list?n=${tags.length}&last=${tags.at(-1)}`;
-  const headers = { 'content-type': 'application/json', ...(next && { link: `<${next}>; rel="next"` }) };
+
+  const headers: Record<string, string> = { 'content-type': 'application/json' };
+  const hasNextPage = tags.length > 0 && tags.length < rest.length;
+  if (hasNextPage) headers['link'] = `</v2/${name}/tags/list?n=${tags.length}&last=${tags.at(-1)}>; rel="next"`;
   return { status: 200, headers, body: Buffer.from(JSON.stringify({ name, tags })) };
 }
 

@@ -33,7 +33,7 @@ const routes: readonly (readonly [RegExp, Readonly<Record<string, Handler>>])[] 
 const namePattern = /^[a-z0-9]+(?:(?:[._/]|__|-+)[a-z0-9]+)*$/;
 const repositoryCharsMax = 255;
 const connectionsMax = 256;
-/** A large layer takes any time, so only silence ends a request. The verification of one is silent too. */
+/** A large layer can take any time, so only an idle connection times out. It is also idle while a layer is verified. */
 const silenceMsMax = 600_000;
 
 /** The pull, push and tag listing endpoints of the OCI distribution specification. */
