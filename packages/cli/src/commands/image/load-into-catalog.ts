@@ -21,6 +21,7 @@ export async function loadIntoCatalog(
       () => ({ nodes, output }),
       (error: unknown) => ({ nodes, error: errorMessage(error) }),
     );
+
   const digests = [...new Set(images.flatMap(({ blobs }) => Object.keys(blobs)))];
   const sendMissing = async (store: NodeImageStore) => {
     const present = await store.sizes(digests);
@@ -33,6 +34,7 @@ export async function loadIntoCatalog(
     if (!hasReason(error, 'Forbidden')) throw error;
   });
   if (before === undefined) return undefined;
+
   const unpack = (nodes: readonly string[]) =>
     attempt(nodes, async (first) => {
       await first.load(names);
@@ -44,7 +46,7 @@ export async function loadIntoCatalog(
   return results;
 }
 
-/** Gives the names of images that no node can unpack back to those that had them. */
+/** Reverts a load that no node could unpack: removes its entries, and restores the earlier entries of the same names. */
 function undone(now: ImageCatalog, before: ImageCatalog, failed: readonly LoadedImage[]): ImageCatalog {
   const own = now.images.filter((image) =>
     failed.some((failure) => failure.name === image.name && failure.loadedAt === image.loadedAt),

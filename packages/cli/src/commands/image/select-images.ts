@@ -8,7 +8,7 @@ import {
 } from '@flotilla/api';
 
 /**
- * The entries that `image prune` removes. The manifests of an index that stays are no replaced images.
+ * The entries that `image prune` removes. It keeps the manifests of every index that is kept.
  * @param used the references that workloads name
  */
 export function prunedImages(

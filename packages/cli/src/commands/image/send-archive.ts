@@ -31,21 +31,25 @@ export async function sendArchive(client: ApiClient, plan: UploadPlan, source: A
     const archive = new ArchiveBlobs(folder);
     const found = await archive.images();
     if (tag !== undefined && found.every(({ names }) => names.length > 0)) rejectUnusedTag(source);
+
     const loadedAt = new Date(client.clock.wallMs()).toISOString();
     const named = found.map(({ names, ...image }) => {
       // Podman qualifies a short name with localhost/, and a pod with docker.io/.
       const all = [...names, ofEngine?.name, names.length === 0 && tag !== undefined ? parseReference(tag).name : undefined];
       return [...new Set(all.filter((name) => name !== undefined))].map((name) => ({ name, ...image, loadedAt }));
     });
+
     const isNamed = named.length > 0 && named.every((images) => images.length > 0);
     const results = isNamed ? await loadIntoCatalog(client, withCatalog, archive, named.flat()) : undefined;
     if (results === undefined) {
       const reason = isNamed ? 'you may not write the ConfigMap kube-system/flotilla-images' : 'it has no name; pass --tag';
       console.error(`Warning: later nodes and backups will lack the image, because ${reason}`);
     }
+
     const others = results === undefined ? plan.stores : plan.stores.filter((nodes) => !withCatalog.includes(nodes));
     return [...(results ?? []), ...(await upload(client, others, openArchive(folder), tag))];
   };
+
   if (ofEngine === undefined && statSync(argument, { throwIfNoEntry: false })?.isDirectory()) return send(argument);
   return withTemporaryDirectory(async (folder) => {
     await extractArchive(open(), folder);

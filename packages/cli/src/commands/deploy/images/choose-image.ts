@@ -47,7 +47,7 @@ export interface Choice {
   readonly load?: () => Promise<void>;
 }
 
-/** Kinds whose pods have ended say little about what is released: a failed migration has the image that never served. */
+/** Kinds whose pods run to completion. They say little about what is released: a failed migration's image never served. */
 const finiteKinds = ['Job', 'CronJob', 'Pod'];
 
 /**
@@ -179,6 +179,7 @@ async function findRunningBuild(
   const entries = catalog?.images.filter((image) => imageRepository(digestNameOf(image)) === repository) ?? [];
   if (!entries.some(({ build }) => build !== undefined)) return undefined;
 
+  // All other kinds have the index -1, so their images take precedence.
   const ordered = workloads.toSorted((a, b) => finiteKinds.indexOf(a.kind) - finiteKinds.indexOf(b.kind));
   const running = (await Promise.all(ordered.map((workload) => cluster.runningImages(workload)))).flat();
   const digest = running.find((image) => image.startsWith(`${reference}@`))?.split('@')[1];
