@@ -3,7 +3,7 @@ import { hasAdminKubeconfig, isFlotillaCa, isMachine, shellQuote } from '@flotil
 import { ConfigError } from '@flotilla/process';
 import { clusterOf, type KnownCluster, type KubeContext, knownCluster, knownClusters, readContexts } from './known-clusters.js';
 
-/** What a command needs of its cluster: the API, the state directory, or that to stop the cluster or replace its data. */
+/** How a command uses its cluster: it calls the API, uses the state directory, or stops the cluster or replaces its data. */
 export type ClusterUse = 'api' | 'state' | 'destructive';
 
 /** The flags that `KUBECONFIG` stands for, and what to tell the user. */

@@ -78,7 +78,8 @@ export function readClusterFlags(options: ClusterFlags): Cluster {
   checkNodePorts(options.publishedNodePorts);
   const isSmall = !isHighlyAvailable(options.highAvailability);
   const nodes = parseHosts(options.nodes).map((node, i) => (isSmall && i > 0 ? { ...node, spare: true } : node));
-  if (options.compose === true && `${options.clusterCidr}${options.serviceClusterIpRange}`.includes(':'))
+  const hasIpv6 = `${options.clusterCidr}${options.serviceClusterIpRange}`.includes(':');
+  if (options.compose === true && hasIpv6)
     throw new ConfigError('the network of a Compose cluster has no IPv6; for dual-stack, use "flotilla up" or "flotilla init"');
   return {
     name: 'flotilla',

@@ -13,14 +13,13 @@ export function fromKubectlSyntax(command: Command, args: readonly string[]): st
     if (flag === undefined || takesValue(args[index - 1])) return [arg];
     if (takesValue(flag)) return flag.startsWith('--') ? [arg] : [flag, value];
 
-    const on = optionOf(flag) ? [flag] : [];
-    const off = optionOf(`--no-${flag.slice(2)}`) ? [`--no-${flag.slice(2)}`] : [];
-    const [wanted, opposite] = value === 'true' ? [on, off] : [off, on];
     if (!['true', 'false'].includes(value)) return [arg];
-    if (wanted.length > 0) return wanted;
+    const negated = `--no-${flag.slice(2)}`;
+    const [wanted, opposite] = value === 'true' ? [flag, negated] : [negated, flag];
+    if (optionOf(wanted)) return [wanted];
 
     // The value is the default. If another argument sets the opposite, commander rejects this one.
-    const option = optionOf(opposite[0]);
+    const option = optionOf(opposite);
     const isContradicted = args.some((other) => other !== arg && (other.startsWith(`${flag}=`) || optionOf(other) === option));
     return option && !isContradicted ? [] : [arg];
   });

@@ -8,7 +8,7 @@ import type { KubeconfigFlags } from './kubeconfig-flag.js';
 
 /** These set up or run a host, so there is no cluster to select: they take only `--state-dir`. */
 const ofHost = ['init', 'join', 'init-store', 'create cluster', 'certificates', 'host', 'welcome', 'supervise', 'backup task'];
-/** These create a cluster or print how to select one, so `KUBECONFIG` does not apply, and the cluster need not exist. */
+/** These create a cluster or print how to select one, so `KUBECONFIG` does not apply. Only `env` needs the cluster to exist. */
 const creating = ['up', 'env', 'doctor'];
 /** These never take their cluster from `KUBECONFIG`. */
 const destructive = ['down', 'stop', 'reset', 'retire', 'restore', 'recover', 'backup restore'];
@@ -79,7 +79,8 @@ function hasCluster(name: string): boolean {
 
 function checkName(name: string, state: StateDir, path: string): void {
   if (creating.includes(path) && path !== 'env') return;
-  if (!existsSync(state.root) && !destructive.includes(path) && path !== 'status')
+  const mayBeMissing = destructive.includes(path) || path === 'status';
+  if (!existsSync(state.root) && !mayBeMissing)
     throw new ConfigError(`--name: there is no cluster "${name}"; "flotilla clusters" lists them`);
 
   if (state.root === namedStateDir(name)) return;

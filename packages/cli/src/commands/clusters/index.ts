@@ -23,6 +23,9 @@ export const clusters = defineCommand<Flags>({
     const contexts = readContexts([paths, join(homedir(), '.kube/config')].join(delimiter)).all;
     const known = knownClusters([given, ...contexts.map(({ path }) => dirname(path))]);
     const others = contexts.filter((context) => isFlotillaCa(context.ca) && clusterOf(context, known) === undefined);
+    // KUBECONFIG may name ~/.kube/config too, whose contexts are then read twice.
+    const uniqueOthers = [...new Map(others.map((context) => [`${context.path} ${context.name}`, context])).values()];
+
     const items = [
       ...known.map(({ state, saved, server }) => ({
         isSelected: state.root === selected,
@@ -31,15 +34,13 @@ export const clusters = defineCommand<Flags>({
         server,
         location: state.root,
       })),
-      ...[...new Map(others.map((context) => [`${context.path} ${context.name}`, context])).values()].map(
-        ({ name, path, server }) => ({
-          isSelected: selected === undefined && followed.kubeconfig === path && followed.context === name,
-          name: '',
-          status: 'unknown',
-          server,
-          location: `the context ${name} in ${path}`,
-        }),
-      ),
+      ...uniqueOthers.map(({ name, path, server }) => ({
+        isSelected: selected === undefined && followed.kubeconfig === path && followed.context === name,
+        name: '',
+        status: 'unknown',
+        server,
+        location: `the context ${name} in ${path}`,
+      })),
     ];
 
     const rows = items.map(({ isSelected, name, status, server, location }) => ({
