@@ -22,6 +22,7 @@ const adviceByCode: Readonly<Record<string, string>> = {
  */
 export function errorLine(error: unknown): string {
   if (!(error instanceof Error)) return `Error: ${String(error)}`;
+  // OpenSSL's errors have a `reason` too.
   if ('reason' in error && typeof error.reason === 'string' && !('opensslErrorStack' in error) && !('library' in error))
     return `Error from server (${error.reason}): ${error.message}`;
   if (error instanceof ConfigError || error.name === 'ConnectionError') return `Error: ${error.message}`;
@@ -35,6 +36,7 @@ function adviceFor({ code = '', syscall = '', path }: NodeJS.ErrnoException): st
   if (code === 'ENOENT' && syscall.startsWith('spawn')) return `install ${path}, or add it to PATH`;
   if (syscall === 'uv_cwd') return 'the current directory was deleted: change to another one';
   if (code !== 'EACCES' && code !== 'EPERM') return adviceByCode[code];
+
   const visible = path === undefined ? undefined : nearestVisible(path);
   if (visible === undefined) return 'check your permissions, or run this command with sudo';
   const { uid } = statSync(visible);

@@ -124,12 +124,11 @@ function expiryText(validUntilMs: number, nowMs: number): string {
 
 /** This user's home directory, and that of the user who ran sudo. */
 function homes({ HOME = homedir(), SUDO_USER }: NodeJS.ProcessEnv): readonly string[] {
-  const entry =
-    SUDO_USER &&
-    readText('/etc/passwd')
-      .split('\n')
-      .find((line) => line.startsWith(`${SUDO_USER}:`));
-  return [HOME, ...(entry?.split(':').slice(5, 6) ?? [])];
+  if (!SUDO_USER) return [HOME];
+
+  const entries = readText('/etc/passwd').split('\n');
+  const sudoUserHome = entries.find((line) => line.startsWith(`${SUDO_USER}:`))?.split(':')[5];
+  return sudoUserHome === undefined ? [HOME] : [HOME, sudoUserHome];
 }
 
 /** Reads only regular files, because a kubeconfig may be a pipe that the client still has to read. */

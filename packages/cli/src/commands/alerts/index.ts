@@ -45,14 +45,16 @@ const set = defineCommand<SetFlags>({
   },
   async run(_, flags) {
     const state = stateOf(flags);
-    controlPlaneOf(state);
+    controlPlaneOf(state); // Throws on any other host, before a URL is read.
     const data = { ...(await readUrls(flags)), format: flags.format, cluster: flags.cluster, logs: String(flags.includeLogs) };
     const settings = parseSettings(data);
+
     const call = httpCaller(systemClock, process.env);
     const heartbeatFailure = settings.heartbeat && (await call({ url: settings.heartbeat }));
     if (heartbeatFailure) throw new ConfigError(`the heartbeat URL failed (${heartbeatFailure.error}); nothing was changed`);
     const failure = await call(testCall(settings, systemClock.wallMs()));
     if (failure) throw new ConfigError(`the webhook did not accept the test message (${failure.error}); nothing was changed`);
+
     await asAdmin(state, (client) => saveSettings(client, data));
     await new ControlClient(state).startAlerts();
     console.log(`Sent a test message in the format ${settings.format}. Alerts are on.`);

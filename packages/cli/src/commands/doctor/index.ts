@@ -33,11 +33,11 @@ export const doctor = defineCommand<Flags>({
     requireLinux();
     // A rootless cluster runs in a delegated systemd scope, so the checks must too.
     const [systemdRun, ...scope] = options.inScope === true ? [] : ownCgroup();
-    if (systemdRun !== undefined)
-      return (
-        spawnSync(systemdRun, [...scope, ...flotillaCommand, ...process.argv.slice(2), '--in-scope'], { stdio: 'inherit' })
-          .status ?? 1
-      );
+    if (systemdRun !== undefined) {
+      const args = [...scope, ...flotillaCommand, ...process.argv.slice(2), '--in-scope'];
+      return spawnSync(systemdRun, args, { stdio: 'inherit' }).status ?? 1;
+    }
+
     const state = new StateDir(options.stateDir);
     const cause = machineProblem(state);
     const saved = state.load();
@@ -46,6 +46,7 @@ export const doctor = defineCommand<Flags>({
     // An advisory does not change the exit code, because the machine can run a cluster.
     const advisories = [setup && (await checkRuncFixes(setup))].filter((advisory) => advisory !== undefined);
     if (cause !== undefined) results.push({ name: 'machine', ok: false, message: 'This machine cannot work', cause });
+
     const passed = results.filter(({ ok }) => ok).map(({ message }) => `OK: ${message}.`);
     if (options.output === 'json') console.log(JSON.stringify({ checks: results, advisories }, null, 2));
     else

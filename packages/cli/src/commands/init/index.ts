@@ -236,9 +236,10 @@ async function preflightChecks(
   dryRun: boolean,
 ): Promise<readonly Check[]> {
   const isFirst = true;
+  const isJoining = false;
   return [
     ...machineChecks(state, machine, specs, dryRun, isFirst),
-    await firewallCheck(machine, !isFirst),
+    await firewallCheck(machine, isJoining),
     ...storeChecks(state, machine, isFirst),
     { name: 'PublicAddress', warning: true, problem: () => wireguardAdvice(machine, state.load() === undefined) },
   ];

@@ -61,22 +61,23 @@ async function linesOfPods(client: ApiClient, search: LogSearch): Promise<readon
   const found: LogLine[] = [];
   for (const { metadata, spec } of items as readonly Pod[]) {
     const { name = '' } = metadata;
-    for (const { name: of } of [...(spec.initContainers ?? []), ...spec.containers]) {
-      if ((container ?? of) !== of) continue;
+    for (const { name: containerName } of [...(spec.initContainers ?? []), ...spec.containers]) {
+      if (container !== undefined && container !== containerName) continue;
       const path = resourcePath(resourceTypes.pods, namespace, name, 'log');
       const sinceTime = sinceMs === undefined ? undefined : new Date(sinceMs).toISOString();
       const log = await client
-        .requestText({ method: 'GET', path, query: { container: of, timestamps: true, sinceTime } })
+        .requestText({ method: 'GET', path, query: { container: containerName, timestamps: true, sinceTime } })
         .catch((error: unknown) => {
           // The container has no log if it has not started or its pod was deleted.
           if (error instanceof StatusError && [400, 404].includes(error.code)) return '';
           throw error;
         });
+
       for (const line of log.split('\n')) {
         const at = line.indexOf(' ');
         const written = line.slice(at + 1);
         if (at >= 0 && written.toLowerCase().includes(wanted))
-          found.push({ time: line.slice(0, at), pod: name, container: of, text: written });
+          found.push({ time: line.slice(0, at), pod: name, container: containerName, text: written });
       }
     }
   }

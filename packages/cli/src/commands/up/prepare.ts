@@ -18,6 +18,7 @@ export async function prepare(options: UpOptions, state: StateDir, progress: Pro
     throw new ConfigError(
       `${state.root} belongs to "flotilla init" or "join": this machine is part of a cluster; use another --state-dir, or start this machine with "flotilla start"`,
     );
+
   const { disabledAddons = before?.cluster.disabledAddons ?? [] } = options;
   const cluster = { ...(await chooseCluster(options, before)), ...(disabledAddons.length > 0 && { disabledAddons }) };
   // A new name, as for a copy that is to run beside its original, changes the published addresses and so the certificates.
@@ -27,11 +28,13 @@ export async function prepare(options: UpOptions, state: StateDir, progress: Pro
     throw new ConfigError('--registry: the pods of loopback hosts run no images; "flotilla doctor" says what this machine lacks');
   for (const warning of options.ignoredFlags[cluster.bridge === undefined ? 'loopback' : 'namespaces'])
     console.error(`Warning: ${warning}`);
+
   const { ensureStatePki } = await import('@flotilla/cluster/generate-pki');
   const removedNodes = before === undefined ? [] : nodesToRemove(before, cluster.nodes.length);
   const up = { bare: options.bare, extraArgs: options.extraArgs, ...(removedNodes.length > 0 && { removedNodes }) };
   const saved = { kind: 'local', cluster, specs: processesOf(cluster, options, state), up } as const;
   checkPreparedRestore(state, saved);
+
   const written = await ensureStatePki(state, cluster, systemClock.wallMs(), renamed);
   state.save(saved);
   progress.step(before === undefined ? `new cluster in ${state.root}` : `cluster found in ${state.root}`);

@@ -15,6 +15,8 @@ import { dashboardPortOffset } from './slots.js';
 type Remembered = { readonly [Name in keyof UpFlags]?: UpFlags[Name] | undefined };
 
 const registriesFlag = '--registries=';
+/** The distance from the start of a CIDR to its first host, as from 127.10.0.0 to 127.10.1.1. */
+const firstHostOffset = 257;
 
 /**
  * Completes the flags of `up` with those of the existing cluster. They are derived from its
@@ -52,7 +54,7 @@ export function withRememberedFlags(given: UpFlags, saved: SavedCluster, state: 
  */
 function rangeFlags({ bridge, controlPlanes, nodes, clusterCidr, serviceCidr }: Cluster, renamed: boolean): Remembered {
   const [controlPlanesStart = 0, nodesStart = 0] = [controlPlanes, nodes].map(
-    ([first]) => first && ipv4Number(outsideAddress(first)) - 257,
+    ([first]) => first && ipv4Number(outsideAddress(first)) - firstHostOffset,
   );
   const common = { clusterCidr, serviceClusterIpRange: serviceCidr };
   if (bridge === undefined) return { ...common, controlPlaneCidr: cidrOf(controlPlanesStart, controlPlanes.length * 256 + 2) };

@@ -61,12 +61,17 @@ export async function planSafety(
     if (!powers.runsPods) continue;
     const level = (await api.get(namespace)).metadata.labels?.[enforceLabel];
     const privileged = await privilegedWorkloads(client, namespace);
-    if (privileged.length > 0)
+    if (privileged.length > 0) {
       warnings.push(
         `${administrator}, through the access to nodes that ${privileged.slice(0, 5).join(', ')} in namespace ${namespace} has. Move that workload, and run this command again`,
       );
-    else if (level === undefined ? await rejectsHostAccess(client, namespace) : level !== 'privileged') continue;
-    else if (level !== undefined || isLegacy)
+      continue;
+    }
+
+    const blocksHostAccess = level === undefined ? await rejectsHostAccess(client, namespace) : level !== 'privileged';
+    if (blocksHostAccess) continue;
+
+    if (level !== undefined || isLegacy)
       warnings.push(
         `${administrator}, with a pod that mounts a control plane's files. To prevent that, run: kubectl label --overwrite namespace ${namespace} ${enforceLabel}=baseline`,
       );
