@@ -60,7 +60,7 @@ export class Coordinator {
   readonly #deps: CoordinatorDeps;
   #settings: SettingsData | undefined;
   #record: SharedRecord;
-  /** See `Saved`. */
+  /** Set while this record has progress that the others lack: the ledger's time at which it last agreed with theirs. */
   #baseMs: number | undefined;
   #stored: Stored | undefined;
   /** The last count of renewals that was read, and when it was first read. Only this host's clock measures the lease. */
@@ -166,12 +166,15 @@ export class Coordinator {
     const shared = stored.record ?? { ...this.#record, holder: '' };
     const nowMs = clock.monotonicMs();
     if (shared.renewals !== this.#seen.renewals) this.#seen = { renewals: shared.renewals, atMs: nowMs };
+
     this.#settings = stored.settings;
     const progress = this.#reconcile(shared);
     const hosts = this.#withOwnEntry(shared.hosts, ownProblems, progress.ledger.timeMs);
     this.#record = { ...shared, progress, hosts };
+
     const isFree = (shared.holder === '' && nowMs >= this.#yieldsUntilMs) || nowMs - this.#seen.atMs >= leaseMs;
     if (shared.holder === host || isFree) return { kind: 'leader', stored: await this.#write(host, 'progress') };
+
     if (this.#baseMs !== undefined) await this.#write(shared.holder, 'progress');
     else if (hosts !== shared.hosts) await this.#write(shared.holder, 'hostEntry');
     return { kind: 'standby' };
@@ -213,11 +216,13 @@ export class Coordinator {
     this.#failingSinceMs ??= clock.monotonicMs();
     const failingMs = clock.monotonicMs() - this.#failingSinceMs;
     if (this.#settings === undefined || failingMs < detachAfterMs) return { kind: 'standby' };
+
     const [own] = servers;
     const all = [...new Set([own, ...this.#record.hosts.map(({ server }) => server)])].sort();
     const listening = await Promise.all(all.map(isListening));
     const first = all.find((_, index) => listening[index]) ?? own;
     if (first !== own && failingMs < allSendAfterMs) return { kind: 'standby' };
+
     this.#baseMs ??= this.progress.ledger.timeMs;
     return { kind: 'detached', stored: this.#stored, error };
   }

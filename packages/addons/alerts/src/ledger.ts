@@ -61,10 +61,12 @@ function refresh(alert: Alert, problem: Problem, timeMs: number): Alert {
   if (alert.announcedMs === undefined) return { ...alert, problem };
   // A host returns in stages, each with another cause. Its end should be worded as its start was.
   if (problem.kind === 'host') return problem.cause === alert.problem.cause ? { ...alert, problem } : alert;
+
   // Release 0.6 records no scope, but keeps the cause that it has announced.
   const { announcedScope = problem.cause === alert.problem.cause ? problem.scope : '', changedMs = timeMs, updates = 0 } = alert;
   const current = { ...alert, problem, announcedScope, changedMs: undefined };
   if (problem.scope === undefined || problem.scope === announcedScope) return current;
+
   const waitMs = Math.min(updatePatience.baseMs * 2 ** updates, updatePatience.maxMs);
   return timeMs - changedMs < waitMs ? { ...current, changedMs } : { ...current, announcedMs: undefined, updates: updates + 1 };
 }
@@ -77,23 +79,30 @@ function isAbout({ cause, namespace, lostHost }: Problem, host: string): boolean
 /** The problems for which the ledger has room, and one that stands for the rest. */
 function admitted(alerts: readonly Alert[], problems: readonly Problem[]): readonly Problem[] {
   const held = alerts.filter(({ state }) => state !== 'closed').map(({ problem }) => problem);
-  const accepted = problems.filter((problem) => {
-    const { key, namespace, series } = problem;
-    if (held.some((other) => other.key === key)) return true;
-    if (series !== undefined && held.filter((other) => other.series === series).length >= alertsMax.perSeries) return false;
-    const namespaced = held.filter((other) => other.namespace !== undefined);
-    // Outages have their own share, so that a namespace's failed Jobs cannot hide one.
-    const rivals = namespaced.filter((other) => other.namespace === namespace && isOutage(other) === isOutage(problem));
-    const hasShare =
-      namespace === undefined || (namespaced.length < alertsMax.namespaced && rivals.length < alertsMax.perNamespace);
-    const hasRoom = hasShare && held.length < alertsMax.total;
-    if (hasRoom) held.push(problem);
-    return hasRoom;
-  });
+  const accepted: Problem[] = [];
+  for (const problem of problems) {
+    const isNew = !held.some(({ key }) => key === problem.key);
+    if (isNew && !hasRoomFor(problem, held)) continue;
+    if (isNew) held.push(problem);
+    accepted.push(problem);
+  }
+
   const rest = problems.length - accepted.length;
   if (rest === 0) return accepted;
   const cause = `There are more problems than alerts can follow: ${rest} are not sent`;
   return [...accepted, { ...clusterProblem('TooManyProblems', cause, [], '"flotilla why" lists them all.'), kind: 'workload' }];
+}
+
+function hasRoomFor(problem: Problem, held: readonly Problem[]): boolean {
+  const { namespace, series } = problem;
+  if (held.length >= alertsMax.total) return false;
+  if (series !== undefined && held.filter((other) => other.series === series).length >= alertsMax.perSeries) return false;
+  if (namespace === undefined) return true;
+
+  const namespaced = held.filter((other) => other.namespace !== undefined);
+  // Outages have their own share, so that a namespace's failed Jobs cannot hide one.
+  const rivals = namespaced.filter((other) => other.namespace === namespace && isOutage(other) === isOutage(problem));
+  return namespaced.length < alertsMax.namespaced && rivals.length < alertsMax.perNamespace;
 }
 
 function findInhibitor(alert: Alert, all: readonly Alert[], timeMs: number): string | undefined {

@@ -19,25 +19,32 @@ export function merge(shared: Ledger, own: Ledger, baseMs: number): Ledger {
   const apartMs = shared.timeMs - baseMs;
   const wasSent = ({ attemptedMs = -1, announcedMs = -1, closedMs = -1 }: Alert) =>
     Math.max(attemptedMs, announcedMs, closedMs) >= baseMs;
+
   const mergeKey = (key: string): readonly Alert[] => {
     const theirs = shared.alerts.filter(({ problem }) => problem.key === key);
     const ours = own.alerts.filter(({ problem }) => problem.key === key);
     const closed = theirs.filter(({ state }) => state === 'closed');
     const [theirOpen, ourOpen] = [theirs.find(isOpen), ours.find(isOpen)];
     const open = theirOpen ?? ourOpen;
+
     const ourPending = ours.find(({ state }) => state === 'pending');
     if (open === undefined && ourPending !== undefined && hasCheckedLast) return [...closed, ourPending];
     if (open === undefined) return theirs.length > 0 ? theirs : ours.filter(wasSent);
-    // If the others have continued meanwhile, this one was only cut off, and the outage that it could not send was none.
-    if (!ours.some(wasSent) && (apartMs > absenceMs || theirOpen !== undefined)) return theirs;
+
+    const hasSent = ours.some(wasSent);
+    // If the others have continued meanwhile, this control plane was only cut off, and its unsent outage was not real.
+    if (!hasSent && (apartMs > absenceMs || theirOpen !== undefined)) return theirs;
     // A standby's copy is up to a round old, so it may still have an alert that the leader resolved just before the outage.
-    if (!ours.some(wasSent) && closed.some(({ since }) => since === open.since)) return theirs;
+    if (!hasSent && closed.some(({ since }) => since === open.since)) return theirs;
     if (isAnnounced(theirOpen) && isAnnounced(ourOpen)) return theirs;
-    const wereSilent =
+
+    // Closed alerts are kept only for a while, so after a longer time apart the others may have sent one that is gone.
+    const othersWereSilent =
       theirOpen === undefined && apartMs < closedAlerts.keptMs && closed.every(({ closedMs = 0 }) => closedMs < baseMs);
-    const merged = wereSilent ? open : { ...open, announcedMs: undefined, attemptedMs: timeMs };
+    const merged = othersWereSilent ? open : { ...open, announcedMs: undefined, attemptedMs: timeMs };
     return [...closed.filter(({ since }) => since !== open.since), merged];
   };
+
   const keys = new Set([...shared.alerts, ...own.alerts].map(({ problem }) => problem.key));
   return { timeMs, wallMs, checkedMs, alerts: [...keys].flatMap(mergeKey) };
 }

@@ -159,10 +159,7 @@ export async function saveSettings(client: ApiClient, data: SettingsData): Promi
 
 /** @returns whether there were settings */
 export async function deleteSettings(client: ApiClient): Promise<boolean> {
-  return (
-    (await client
-      .resource(resourceTypes.secrets)
-      .delete(alertNames.settings, { namespace })
-      .then(() => true, ignoreNotFound)) === true
-  );
+  const secrets = client.resource(resourceTypes.secrets);
+  const wasDeleted = await secrets.delete(alertNames.settings, { namespace }).then(() => true, ignoreNotFound);
+  return wasDeleted === true;
 }
