@@ -27,13 +27,18 @@ export function withHostProblems(report: Report, hosts: readonly HostProblems[])
     );
     // The cast is safe, because the finding only needs a reference to the host.
     const own = processFinding({ apiVersion: '', kind: 'Host', metadata: { name: host } } as Persisted, `host ${host}`, clauses);
+
     if (down !== undefined) {
-      const fix = own.fix.command === 'flotilla status' ? down.fix : own.fix;
+      const isGenericFix = own.fix.command === 'flotilla status';
+      const fix = isGenericFix ? down.fix : own.fix;
       findings = findings.map((other) =>
         other === down ? { ...other, evidence: [`${own.cause}.`, ...other.evidence], fix } : other,
       );
-    } else if (!findings.some((other) => other.reason === own.reason && isOfNode(other))) findings = [own, ...findings];
+    } else if (!findings.some((other) => other.reason === own.reason && isOfNode(other))) {
+      findings = [own, ...findings];
+    }
   }
+
   if (findings.length === report.findings.length) return { ...report, findings };
   return { ...report, findings, summary: `${count(findings.length, 'problem')} found.` };
 }

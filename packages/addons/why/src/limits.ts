@@ -59,7 +59,7 @@ export const nodesShownMax = 3;
 export const settledPlacementSeconds = 900;
 /** A controller that still backs off repeats its event within this time: a DaemonSet's longest delay, and a minute. */
 export const backoffEventSeconds = 16 * 60;
-/** How long a pod that stopped before its traffic is reported: long enough to ask why a rollout failed requests. */
+/** How long to report a pod that stopped before its traffic was drained: long enough to ask why a rollout failed requests. */
 export const undrainedPodSeconds = 600;
 
 /** A store counts as full once it has no room for the largest request that it accepts by default. */

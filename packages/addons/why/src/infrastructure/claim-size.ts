@@ -30,7 +30,8 @@ export function claimSizeProblems(view: View, claim: Claim): readonly Finding[] 
   const users = (view.list(resourceTypes.pods, namespace) ?? []).filter((pod) => claimNamesOf(pod).includes(name));
   return [...new Set([selected, ...users.flatMap(({ spec }) => spec.nodeName ?? [])])].flatMap((nodeName) => {
     const node = view.get(resourceTypes.nodes, undefined, nodeName);
-    return (node && isReady(node) && excessOf(view, claim, node)?.found) || [];
+    if (!node || !isReady(node)) return [];
+    return excessOf(view, claim, node)?.found ?? [];
   });
 }
 

@@ -15,10 +15,13 @@ export function isSilent(view: View, node: Persisted<Node>): boolean {
   if (isLost(node)) return true;
   const result = failure(node, 'NoHeartbeat');
   if (result === undefined) return false;
+
   const renewTime = view.get(resourceTypes.leases, nodeLeaseNamespace, node.metadata.name)?.spec?.renewTime;
-  return (
-    renewTime === undefined || Math.floor(Date.parse(renewTime) / 1_000) * 1_000 === Date.parse(result.lastHeartbeatTime ?? '')
-  );
+  if (renewTime === undefined) return true;
+
+  // The condition records the Lease's last renewal in whole seconds. Another time means that a heartbeat has arrived since.
+  const renewedMs = Math.floor(Date.parse(renewTime) / 1_000) * 1_000;
+  return renewedMs === Date.parse(result.lastHeartbeatTime ?? '');
 }
 
 /** Reports a kubelet that the control plane cannot connect to, unless it has responded to this report. */

@@ -41,22 +41,28 @@ function problemsOf(view: View, pod: Persisted<Pod>): readonly Finding[] {
   const down = node ? attributeTo(pod, nodeDown(view, node)) : [];
   const unmount = failingUnmount(view, pod);
   if (unmount.length > 0 && node !== null) return down.length > 0 ? down : unmount;
+
   if (status?.phase === 'Succeeded') return [];
   if (status?.phase === 'Failed') return status.reason === undefined ? containerProblems(view, pod) : [failed(view, pod)];
   if (!spec.nodeName) return metadata.deletionTimestamp === undefined ? unscheduled(view, pod) : [];
   if (node === null) return missingNode(view, pod);
   if (down.length > 0) return down;
+
   const hung = metadata.deletionTimestamp === undefined ? hungVolumes(view, pod) : [];
   if (hung.length > 0) return hung;
+
   const claims = preparationProblems(view, pod);
   if (claims.length > 0 || metadata.deletionTimestamp !== undefined) return claims;
+
   const isWaiting = status?.phase !== 'Running' || status.containerStatuses?.some(({ state }) => state?.waiting !== undefined);
   const missing = isWaiting ? missingReferences(view, pod) : [];
   if (missing.length > 0) return missing;
+
   if (isReady(pod)) return containerProblems(view, pod);
   // After a reboot, the containers still show their exit at the shutdown, which is not what keeps them from starting.
   const setUp = notSetUp(view, pod);
   if (setUp.length > 0) return setUp;
+
   const containers = containerProblems(view, pod);
   const known = containers.length === 0 && status?.phase === 'Running' ? unmetGates(view, pod) : containers;
   return known.some(isProblem) ? known : [...known, ...unexplainedPod(view, pod)];
@@ -96,17 +102,20 @@ function notSetUp(view: View, pod: Persisted<Pod>): readonly Finding[] {
     /^(FailedMount|FailedMapVolume|FailedAttachVolume|FailedCreatePodSandBox|NetworkNotReady)$/,
   );
   if (warning === undefined) return [];
+
   const hasStartedSince = pod.status?.containerStatuses?.some(({ state, lastState }) => {
     const run = state?.running ?? state?.terminated ?? lastState?.terminated;
     return Date.parse(run?.startedAt ?? '') > Date.parse(eventTime(warning));
   });
   if (hasStartedSince) return [];
+
   const { reason = '', message = '' } = warning;
-  // The kubelet has not retried since that object was created.
+  // If the Secret or ConfigMap that the warning names exists now, the kubelet has not retried since it was created.
   const [, kind, name = ''] = /\b(secret|configmap) "([^"]+)" not found/.exec(message) ?? [];
   const { namespace } = pod.metadata;
   if (kind === 'secret' && view.get(resourceTypes.secrets, namespace, name)) return [];
   if (kind === 'configmap' && view.get(resourceTypes.configMaps, namespace, name)) return [];
+
   const lost = missingVolumeData(view, pod, message);
   if (lost.length > 0) return lost;
   const fix = setUpFix(pod, reason, message);

@@ -38,13 +38,17 @@ export function analyseRoute(view: View, route: Persisted<Route>): Analysis {
       followBackend(view, route, { namespace: backend.namespace ?? namespace, name: backend.name, port: backend.port }),
     ),
   ];
+
   const rejections = (route.status?.parents ?? []).flatMap((status) =>
     ['Accepted', 'ResolvedRefs'].flatMap((type) => conditionOf({ status }, type, 'False') ?? []),
   );
-  for (const { type, reason = type, message } of findings.some(isProblem) ? [] : rejections) {
-    const fix = fixFor(reason);
-    findings.push(finding(route, { reason, cause: `The Gateway rejects ${route.kind} ${name} (${reason}): ${message}`, fix }));
+  if (!findings.some(isProblem)) {
+    for (const { type, reason = type, message } of rejections) {
+      const fix = fixFor(reason);
+      findings.push(finding(route, { reason, cause: `The Gateway rejects ${route.kind} ${name} (${reason}): ${message}`, fix }));
+    }
   }
+
   return {
     summary: `${route.kind} ${name} has ${count(backends.length, 'backend')}.${hostUsers(view, route)}`,
     findings: findings.some(isProblem) ? findings : [...gatewayRejection(view, route), ...findings],

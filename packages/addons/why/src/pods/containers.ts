@@ -49,14 +49,20 @@ export function containerProblems(view: View, pod: Persisted<Pod>): readonly Fin
   });
 }
 
+/** The reasons for waiting that do not mean that the container could not be created. */
+const otherWaitingReasons: readonly string[] = [
+  '',
+  'ContainerCreating',
+  'PodInitializing',
+  'RestartingAllContainers',
+  'CrashLoopBackOff',
+  'RunContainerError',
+];
+
 function notCreated({ view, pod, status, title }: Subject): Cause | undefined {
   const { reason = '', message = '' } = status.state?.waiting ?? {};
-  if (
-    ['', 'ContainerCreating', 'PodInitializing', 'RestartingAllContainers', 'CrashLoopBackOff', 'RunContainerError'].includes(
-      reason,
-    )
-  )
-    return undefined;
+  if (otherWaitingReasons.includes(reason)) return undefined;
+
   const [, key, kind = '', name = ''] = /couldn't find key (\S+) in (Secret|ConfigMap) \S+\/(\S+)/.exec(message) ?? [];
   if (key !== undefined) {
     const patch = { [kind === 'Secret' ? 'stringData' : 'data']: { [key]: 'VALUE' } };
@@ -70,6 +76,7 @@ function notCreated({ view, pod, status, title }: Subject): Cause | undefined {
       scope: `${kind} ${pod.metadata.namespace}/${name} ${key}`,
     };
   }
+
   const fix = reason === 'PostStartHookError' ? 'Correct or remove the postStart hook.' : startFix(pod, message);
   const isHidden = view.hidesOutput === true && reason === 'PostStartHookError';
   return { reason, cause: `${title} cannot start: ${isHidden ? reason : message || reason}`, fix };

@@ -16,6 +16,7 @@ export function imageCopies(view: View, pod: Persisted<Pod>, image: string): Ima
   const unavailable = lastWarning(view, pod, /^LoadedImageUnavailable$/)?.message;
   if (unavailable?.includes(`"${image}"`))
     return { evidence: [unavailable], fix: 'Start a node that has the image, or load or push it again.' };
+
   const copies = (view.list(resourceTypes.nodes) ?? []).flatMap(({ metadata, status }) =>
     (status?.images ?? []).flatMap(({ names = [] }) =>
       names.map((name) => ({ node: metadata.name, name: qualifiedImageName(name) })),
@@ -24,6 +25,7 @@ export function imageCopies(view: View, pod: Persisted<Pod>, image: string): Ima
   const holders = [...new Set(copies.filter(({ name }) => name === wanted).map(({ node }) => node))];
   if (holders.includes(pod.spec.nodeName ?? '')) return { evidence: [] };
   if (holders.length > 0) return { evidence: [`The image is on ${listText(holders)}, but does not belong to the cluster.`] };
+
   const baseName = (name: string) => imageRepository(name).replace(/.*\//, '');
   const known = [...copies.map(({ name }) => name), ...(view.loadedImages?.() ?? [])];
   const names = known.filter((name) => name !== wanted && !name.includes('@') && baseName(name) === baseName(wanted));

@@ -18,7 +18,7 @@ const symptoms: readonly string[] = [
   'PodNotReady',
 ];
 
-/** Puts memory limits that cannot be meant as written in place of their symptoms. */
+/** Reports memory limits that are too small to be meant as written, and drops the findings that are only their symptoms. */
 export function withMemoryUnits(view: View, pod: Persisted<Pod>, findings: readonly Finding[]): readonly Finding[] {
   const { metadata, spec, status } = pod;
   // A node without cgroups runs such a pod.

@@ -13,6 +13,7 @@ export function rejectionOf(view: View, owner: Owner): readonly Finding[] {
   const message =
     conditionOf(owner, 'ReplicaFailure', 'True')?.message ?? (last?.reason === 'FailedCreate' ? last.message : undefined);
   if (message === undefined) return [];
+
   const title = `${owner.kind} ${owner.metadata.name}`;
   const detail = message.replace(/^.*? is forbidden: |^Error creating: /, '');
   const report = (parts: Parameters<typeof finding>[1]) => [
@@ -47,6 +48,7 @@ export function rejectionOf(view: View, owner: Owner): readonly Finding[] {
           },
     );
   }
+
   const account = /serviceaccount "([^"]+)" not found/.exec(message)?.[1];
   if (account !== undefined) {
     if (view.get(resourceTypes.serviceAccounts, namespace, account)) return outdated(`ServiceAccount ${account} was created`);
@@ -58,6 +60,7 @@ export function rejectionOf(view: View, owner: Owner): readonly Finding[] {
       root: refInSameNamespace(owner, 'ServiceAccount', account),
     });
   }
+
   const webhook = /failed calling webhook "([^"]+)"/.exec(message)?.[1];
   const dead = webhook === undefined ? [] : deadWebhook(view, webhook, detail);
   if (dead.length > 0) return attributeTo(owner, dead);
@@ -67,6 +70,7 @@ export function rejectionOf(view: View, owner: Owner): readonly Finding[] {
     view.list(resourceTypes.mutatingWebhookConfigurations)
   )
     return outdated(`webhook ${webhook} was removed`);
+
   const [, prefix, policy] =
     /(ValidatingAdmissionPolicy|\bpolicy) ['"]([^'"]+)['"](?: with binding '[^']+')? denied request: /.exec(message) ?? [];
   if (policy !== undefined) {
@@ -81,6 +85,7 @@ export function rejectionOf(view: View, owner: Owner): readonly Finding[] {
       command: kubectl(undefined, 'describe', kind.toLowerCase(), policy),
     });
   }
+
   const fix = admissionFix(message);
   return report({ reason: 'PodsRejected', cause: `The pods of ${title} are rejected: ${detail}`, evidence: [], fix });
 }

@@ -74,8 +74,8 @@ export function schedulingProblems(view: View, pod: Persisted<Pod>): readonly Fi
   // These would take the pod if they were healthy.
   const willing = candidates.filter((node) => obstaclesOn(node, pod).every(isConditionTaint));
   const isUsable = (node: Node) => isReady(node) && node.spec?.unschedulable !== true && obstaclesOn(node, pod).length === 0;
-  const ailments = willing.some(isUsable) ? [] : willing.flatMap((node) => analyseNode(view, node).findings);
-  if (ailments.length > 0) return attributeTo(pod, ailments);
+  const nodeProblems = willing.some(isUsable) ? [] : willing.flatMap((node) => analyseNode(view, node).findings);
+  if (nodeProblems.length > 0) return attributeTo(pod, nodeProblems);
 
   const isPinned = volumes.some(({ spec }) => spec?.local !== undefined);
   return report(rejected(pod, { candidates, hasWilling: willing.length > 0, isPinned }, message));
