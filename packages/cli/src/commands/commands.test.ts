@@ -74,3 +74,13 @@ test('no flag prints two defaults', requires(longRun), () => {
   for (const name of ['up', ...daemonNames])
     assert.doesNotMatch(flotilla(name, '--help').replace(/\s+/g, ' '), /\(default[^)]*\) \(default:/, name);
 });
+
+for (const [line, warning] of [
+  ['status -o yaml', /^Warning: unknown output format "yaml"/],
+  ['token create --certificate-key=abc', /^Warning: --certificate-key has no effect without --print-join-command/],
+] as const)
+  test(`${line} warns of the flag that has no effect`, () => {
+    const [executable, ...args] = flotillaCommand;
+    const { stderr } = spawnSync(executable, [...args, ...line.split(' '), '--state-dir=/no/such'], { encoding: 'utf8' });
+    assert.match(stderr, warning);
+  });

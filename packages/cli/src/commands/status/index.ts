@@ -17,6 +17,9 @@ export const status = defineCommand<Flags>({
     'Show every process of the cluster with its role, health, memory and restarts, the last and the next backup, and any degraded modes',
   options: (command) => void command.option('-o, --output <format>', 'output format: json'),
   async run(_, options) {
+    if (options.output !== undefined && options.output !== 'json')
+      console.error(`Warning: unknown output format "${options.output}", so a table is printed; use json`);
+
     const state = new StateDir(options.stateDir);
     const hint = (text: string) => withSelectedCluster(text, options.selection);
     const control = new ControlClient(state);

@@ -53,6 +53,9 @@ const create = defineCommand<CreateFlags>({
     const given = { description, usages, groups };
     checkTokenOptions(given);
     if (text !== undefined) parseToken(text);
+    if (options.certificateKey !== undefined && !options.printJoinCommand)
+      console.error('Warning: --certificate-key has no effect without --print-join-command');
+
     const ttlMs = readTtl('--ttl', options.ttl) ?? tokenTtlMs;
     const expiresMs = ttlMs === 0 ? undefined : systemClock.wallMs() + ttlMs;
     return withClient(openCluster(options), async (client) => {
