@@ -66,6 +66,7 @@ export async function runSupervisor(
 ): Promise<void> {
   const { cluster, specs } = saved;
   closeInheritedDescriptors();
+  state.makeSockets();
   // Check this first, because the setup of the hosts ends all processes that are left in them.
   await refuseSecondSupervisor(state.controlSocket);
   const log = givenLog ?? (await createLogger({ name: 'supervisor', level: 'info', format: 'json' }));
@@ -78,7 +79,6 @@ export async function runSupervisor(
 
   checkDisks(state, log);
   await machine?.start(log, ending.signal);
-  state.makeSockets();
   mkdirSync(state.pids, { recursive: true, mode: 0o700 });
   const hosts =
     cluster.bridge === undefined
