@@ -94,6 +94,7 @@ test('a kubeconfig with a damaged certificate is replaced', async (t) => {
   const path = join(folder, 'admin.conf');
   const intact = readFileSync(path, 'utf8');
   writeFileSync(path, intact.replace(valueInKubeconfig(intact, 'client-certificate-data'), 'AAAA'));
+  assert.equal(userInKubeconfig(readFileSync(path, 'utf8')), undefined);
 
   assert.equal(await ensureClusterPki(folder, cluster, Date.now()), 1);
   assert.equal(userInKubeconfig(readFileSync(path, 'utf8')), userInKubeconfig(intact));

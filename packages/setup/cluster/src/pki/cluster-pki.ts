@@ -275,14 +275,13 @@ class Writer {
     const cert = certificateInKubeconfig(existing);
     const cluster = this.#clusterName;
     const context = cluster === undefined ? `flotilla${this.#suffix}` : `${userName}@${cluster}`;
-    const isCurrent = () =>
+    const isCurrent =
       userInKubeconfig(existing) === request.commonName &&
       uidOf(new X509Certificate(cert)) === request.uid &&
       valueInKubeconfig(existing, 'current-context') === context &&
       valueInKubeconfig(existing, 'server') === serverUrl &&
       valueInKubeconfig(existing, 'certificate-authority-data') === Buffer.from(caCert).toString('base64');
-    // Only a certificate that lasts is sure to be parsable.
-    if ((await this.#lasts(authority, cert)) && isCurrent()) return;
+    if (isCurrent && (await this.#lasts(authority, cert))) return;
 
     const pair = await authority.issue(request, this.#nowMs, await this.#keptPeriod(authority, cert));
     this.#write(name, kubeconfig({ serverUrl, userName, context, cluster, caCert, pair, json: !isForPeople }));

@@ -54,8 +54,12 @@ export function certificateInKubeconfig(text: string): string {
   return Buffer.from(valueInKubeconfig(text, 'client-certificate-data'), 'base64').toString();
 }
 
-/** The common name of a kubeconfig's client certificate, if it has one. */
+/** The common name of a kubeconfig's client certificate; undefined if the certificate is missing or damaged. */
 export function userInKubeconfig(text: string): string | undefined {
-  const pem = certificateInKubeconfig(text);
-  return pem === '' ? undefined : /^CN=(.*)$/m.exec(new X509Certificate(pem).subject)?.[1];
+  try {
+    return /^CN=(.*)$/m.exec(new X509Certificate(certificateInKubeconfig(text)).subject)?.[1];
+  } catch {
+    // The callers replace such a certificate.
+    return undefined;
+  }
 }
