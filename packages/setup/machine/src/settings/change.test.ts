@@ -288,7 +288,7 @@ test("--unset refuses the first labels of a machine's name", () => {
   const model = new Model();
   model.machines.set('vm.example.com', testMachine('vm.example.com', { 'kubeletArgs.v': '4' }));
   for (const name of ['machines.vm', 'machines.vm.example'])
-    assert.throws(() => propose(unset(name), model.facts, 1), /name a setting or a section below/);
+    assert.throws(() => propose(unset(name), model.facts, 1), /a section below "machines.vm.example.com"/);
 });
 
 test("a kubelet keeps the flags of its join when the cluster's change", async () => {

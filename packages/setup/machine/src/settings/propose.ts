@@ -106,8 +106,11 @@ function removals(name: string, facts: SettingsFacts): readonly RequestedAssignm
     keys.filter((key) => appliesTo(key, member)).map((key) => ({ key, machine: member.name })),
   );
 
-  const namesWholeMachine = name === 'machines' || facts.members.some((member) => isWithin(`machines.${member.name}`, name));
-  if (namesWholeMachine) throw new ConfigError(`--unset: name a setting or a section below "${name}"`);
+  // The name may also stop at a dot within a machine's name.
+  const tooWide = ['machines', ...facts.members.map((member) => `machines.${member.name}`)].find((whole) =>
+    isWithin(whole, name),
+  );
+  if (tooWide !== undefined) throw new ConfigError(`--unset: name a setting or a section below "${tooWide}"`);
 
   const found = [...shared, ...own].filter((assignment) => isWithin(nameOf(assignment), name));
   if (found.length === 0) throw new ConfigError(`--unset: "${name}" is not set; "flotilla settings" prints the settings`);
