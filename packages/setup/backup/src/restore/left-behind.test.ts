@@ -71,6 +71,6 @@ test('a setting is printed as a shell needs it after --set', async (t) => {
 test('a copied file is printed by its path, and a repeated flag as a setting that needs a file', async (t) => {
   const n1 = machine({ 'kubeletArgs.registries': { path: 'r.yaml', id: 'a1' }, 'kubeletArgs.x': ['a', 'b'] });
   assert.deepEqual(await linesFor(t, { cp1: machine({}), n1 }), [
-    `n1: machines.n1.kubeletArgs.registries=r.yaml, 'machines.n1.kubeletArgs.x=["a","b"]' (in a settings file)`,
+    `n1: machines.n1.kubeletArgs.registries=r.yaml, machines.n1.kubeletArgs.x: ["a","b"] (set it with a settings file, because --set cannot repeat a flag)`,
   ]);
 });

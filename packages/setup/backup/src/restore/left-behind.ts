@@ -75,9 +75,10 @@ function describeSetting(name: string, value: unknown): string {
   const isCopiedFile = isRecord(value) && typeof value['path'] === 'string' && typeof value['id'] === 'string';
   if (isCopiedFile) return shellWords(`${name}=${value['path']}`);
 
-  const assignment = shellWords(`${name}=${JSON.stringify(value)}`);
   const isRepeatedFlag = Array.isArray(value) && /Args\.[^.]+$/.test(name);
-  return isRepeatedFlag ? `${assignment} (in a settings file)` : assignment;
+  if (isRepeatedFlag)
+    return `${name}: ${JSON.stringify(value)} (set it with a settings file, because --set cannot repeat a flag)`;
+  return shellWords(`${name}=${JSON.stringify(value)}`);
 }
 
 /** In a setting's name, a dot that is part of the machine's name needs a backslash. */
