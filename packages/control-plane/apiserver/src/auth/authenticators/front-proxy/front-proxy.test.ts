@@ -23,8 +23,10 @@ test('rejects a front proxy whose certificate expires while its connection is op
   };
   const { authenticate } = frontProxyAuthenticator(options, { wallMs: () => nowMs });
   const socket = { authorized: true, getPeerCertificate: () => certificate };
-  const ask = () =>
-    authenticate({ request: { socket, headers: {}, headersDistinct: { 'x-user': ['ann'] } } } as unknown as Exchange);
+  const ask = () => {
+    const request = { socket, headers: { 'x-user': 'ann' }, headersDistinct: { 'x-user': ['ann'] } };
+    return authenticate({ request } as unknown as Exchange);
+  };
   assert.ok(ask());
   nowMs += 1;
   assert.throws(ask, { code: 401 });
