@@ -116,7 +116,10 @@ test('operations on a foreign file system have the results and error codes of lo
   const listed = [{ key: `${ino}-${ctimeNs}-${size}`, path: 'a/file' }];
   const [copy] = await access.run(share, 'copyUnchangedFiles', share, listed, join(dir, 'copies'));
   assert.equal(readFileSync(copy!.path, 'utf8'), 'text');
-  assert.deepEqual(await access.statfs(share), { ...statfsSync(share) });
+
+  // Later versions of Node.js report further fields.
+  const { type, bsize, blocks, bfree, bavail, files, ffree } = statfsSync(share);
+  assert.deepEqual(await access.statfs(share), { type, bsize, blocks, bfree, bavail, files, ffree });
 });
 
 test('a file system that hangs can be unmounted', requires(fuse), async (t) => {
