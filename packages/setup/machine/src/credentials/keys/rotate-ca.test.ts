@@ -157,10 +157,12 @@ test('only a finished rotation is published again after the restore of an older 
   const { state, client, own, published, rotate, finish } = await start(t);
   const secrets = client.resource<Secret>(resourceTypes.secrets);
   const { data } = await client.resource(resourceTypes.configMaps).get(infoMap.name, infoMap);
-  const restore = () => applyObject(client, { apiVersion: 'v1', kind: 'ConfigMap', metadata: infoMap, ...{ data } });
+  const earlierInfo = { apiVersion: 'v1', kind: 'ConfigMap', metadata: infoMap, data };
+  const restore = () => applyObject(client, earlierInfo);
   const deletesTokens = async () => {
     const metadata = { name: 'join', namespace: 'kube-system' };
-    await applyObject(client, { apiVersion: 'v1', kind: 'Secret', metadata, ...{ type: tokenSecretType } });
+    const token = { apiVersion: 'v1', kind: 'Secret', metadata, type: tokenSecretType };
+    await applyObject(client, token);
     await republishCa(state, client);
     return (await secrets.list()).items.length === 0;
   };
