@@ -1,3 +1,5 @@
+// @test process=own
+
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';

@@ -1,4 +1,4 @@
-// @test bundle
+// @test bundle process=own
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';

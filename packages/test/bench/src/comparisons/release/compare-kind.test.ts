@@ -1,3 +1,5 @@
+// @test process=own
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
