@@ -1,6 +1,9 @@
 // @test bundle
 
 import assert from 'node:assert/strict';
+import childProcess from 'node:child_process';
+import { EventEmitter } from 'node:events';
+import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { type Machine, writePrivate } from '@flotilla/cluster';
@@ -41,6 +44,25 @@ test('a machine that yields stops its pods, keeps only its store member, and ref
   assert.deepEqual([yielded.specs.map(({ name }) => name), yielded.machine?.isRetired], [['store'], true]);
   assert.deepEqual(await findSuccessor(state, yielded), successor);
   assert.throws(() => loadMachine(state), /replaced by another one of its name/);
+});
+
+test('a machine that yields also stops the pods that its kubelet does not know', async (t) => {
+  const { state } = await runningMachine(t);
+  const commands: string[] = [];
+  const spawn = t.mock.method(childProcess, 'spawn', (_: string, args: readonly string[]) => {
+    commands.push(args.slice(-4).join(' '));
+    const child = new EventEmitter();
+    setImmediate(() => child.emit('exit', 0));
+    return child;
+  });
+  syncBuiltinESMExports();
+  t.after(() => {
+    spawn.mock.restore();
+    syncBuiltinESMExports();
+  });
+
+  await yieldToSuccessor(state, state.load()!, successor);
+  assert.deepEqual(commands, [`kubelet stop-pods --root-dir ${join(state.data, 'kubelet')}`]);
 });
 
 test('a retired machine refuses commands, and a local cluster is no machine that could be replaced', async (t) => {
