@@ -2,10 +2,14 @@
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
+import net from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { ManualClock } from '@flotilla/base';
 import { certificateNames, storePeerUrl } from '@flotilla/cluster';
+import { systemClock } from '@flotilla/process';
 import { type FakeMember, FakeMembers, fakeMember } from '../testing/fake-members.js';
 import { savedControlPlane } from '../testing/saved-control-plane.js';
 import { readyMembers, StoreMembers } from './store-members.js';
@@ -104,4 +108,59 @@ test('a move changes only the member of its name and ID, unless one of that name
 test('only members with a quorum are ready', async (t) => {
   const { pki } = storeOf(t, [fakeMember(1, { state: 'no quorum' }), fakeMember(2)]);
   assert.deepEqual(await readyMembers(['192.0.2.1', '192.0.2.2', '192.0.2.3'], pki), ['192.0.2.2']);
+});
+
+/** Like `storeOf`, but waits take virtual time and print nothing. A member accepts or refuses a probe after 2 s. */
+function storeOnVirtualTime(t: TestContext, members: FakeMember[]) {
+  const clock = new ManualClock();
+  t.mock.method(systemClock, 'monotonicMs', () => clock.monotonicMs());
+  t.mock.method(systemClock, 'after', (delayMs: number, fn: () => void) => {
+    setImmediate(() => clock.advanceToNext());
+    return clock.after(delayMs, fn);
+  });
+  t.mock.method(process.stderr, 'write', () => true);
+
+  const connect = t.mock.method(net, 'connect', ({ host }: { host: string }) => {
+    const socket = new net.Socket();
+    const isListening = members.some(({ address, state }) => address === host && state !== 'down');
+    systemClock.after(2_000, () => (isListening ? socket.emit('connect') : socket.destroy(new Error('refused'))));
+    return socket;
+  });
+  syncBuiltinESMExports();
+  t.after(() => {
+    connect.mock.restore();
+    syncBuiltinESMExports();
+  });
+  return { ...storeOf(t, members), clock };
+}
+
+test('a join waits for a machine that is still joining, although its member does not listen', async (t) => {
+  const { store, fake } = storeOnVirtualTime(t, [fakeMember(1), fakeMember(3, { name: '', state: 'down', isLearner: true })]);
+  fake.rejections.push(9, 9, 9, 9, 9);
+  await store.expect(cp2, false);
+  assert.deepEqual(fake.changes, ['add 192.0.2.2']);
+});
+
+test('a join that a dead member blocks ends with the name of that member alone', async (t) => {
+  const { store, fake } = storeOnVirtualTime(t, [fakeMember(1), fakeMember(3, { state: 'down' })]);
+  fake.rejections.push(14, 14, 14, 14, 14);
+  await assert.rejects(store.expect(cp2, false), /while another is down\. Start cp3 \(192\.0\.2\.3\)/);
+});
+
+test('a join tries again if the store becomes unreachable after it has listed its members', async (t) => {
+  const member = fakeMember(1);
+  const { store, fake, clock } = storeOnVirtualTime(t, [member]);
+  store.list = async () => {
+    member.state = clock.monotonicMs() === 0 ? 'down' : 'ready';
+    return [{ ID: member.id, name: member.name, peerURLs: [storePeerUrl(member.address)] }];
+  };
+  await store.expect(cp2, false);
+  assert.deepEqual(fake.changes, ['add 192.0.2.2']);
+});
+
+test('a promotion waits until the learner has caught up', async (t) => {
+  const { store, fake } = storeOnVirtualTime(t, [fakeMember(1), fakeMember(2, { isLearner: true })]);
+  fake.rejections.push(9, 9, 9);
+  await store.promote(cp2);
+  assert.deepEqual(fake.changes, ['promote 2']);
 });

@@ -47,6 +47,7 @@ export class FakeMembers {
       throw Object.assign(new Error(code), { code });
     }
 
+    if (options.path.startsWith('/readyz') && options.method !== 'GET') throw new Error('a health check must use GET');
     const [status, response] = this.#respond(member, options.path, JSON.parse(String(options.body ?? '{}')));
     const pool = new MockAgent().get(origin);
     pool.intercept({ path: options.path, method: options.method }).reply(status, response);
