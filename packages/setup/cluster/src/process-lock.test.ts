@@ -1,14 +1,26 @@
 // @test process=own
 
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import childProcess, { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { chownSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import fs, {
+  chownSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
+import { ManualClock } from '@flotilla/base';
 import { fileRequires, findProgram, longRun, program, requires, rootUser, until } from '@flotilla/testing';
 import { lockPath, takeLock, withKeysLock } from './process-lock.js';
 import { StateDir } from './state-dir.js';
@@ -139,3 +151,77 @@ for (const [script, message] of [
     t.after(() => rmSync(lockPath(subject)));
     await assert.rejects(takeLock(subject, now('first')), message);
   });
+
+test('a taker names a holder once, however long it waits', async (t) => {
+  const subject = randomUUID();
+  t.after(await takeLock(subject, now('first')));
+  const clock = new ManualClock();
+  const after = clock.after.bind(clock);
+  t.mock.method(clock, 'after', (delayMs: number, fn: () => void) => {
+    setImmediate(() => clock.advanceToNext());
+    return after(delayMs, fn);
+  });
+
+  const printed: string[] = [];
+  const print = (line: string) => void printed.push(line);
+  await assert.rejects(takeLock(subject, { holder: 'second', waitMs: 500, print, clock }), /wait until it ends/);
+  assert.deepEqual(printed, [`Waiting, because first is running on this machine as process ${process.pid}`]);
+});
+
+test('a refused taker leaves no descriptor open', async (t) => {
+  const subject = randomUUID();
+  t.after(await takeLock(subject, now('first')));
+  const { ino } = statSync(lockPath(subject));
+  await assert.rejects(takeLock(subject, now('second')), /first is running/);
+
+  const openFiles = readdirSync('/proc/self/fd').map((fd) => statSync(`/proc/self/fd/${fd}`, { throwIfNoEntry: false }));
+  assert.equal(openFiles.filter((file) => file?.isFile() && file.ino === ino).length, 1);
+});
+
+/** Makes named imports follow the test's mocks of built-in modules, until the test ends. */
+function applyMocks(t: TestContext): void {
+  syncBuiltinESMExports();
+  t.after(() => {
+    t.mock.restoreAll();
+    syncBuiltinESMExports();
+  });
+}
+
+function uninstallFlock(t: TestContext): void {
+  t.mock.method(childProcess, 'spawnSync', () => ({ status: null, stderr: null, error: new Error('spawnSync flock ENOENT') }));
+  applyMocks(t);
+}
+
+test('without flock, the error names its package', async (t) => {
+  const subject = randomUUID();
+  uninstallFlock(t);
+  t.after(() => rmSync(lockPath(subject)));
+  await assert.rejects(takeLock(subject, now('first')), /install flock, which is in util-linux/);
+});
+
+test('a system other than Linux needs no flock', async (t) => {
+  const { platform } = process;
+  uninstallFlock(t);
+  Object.defineProperty(process, 'platform', { value: 'darwin' });
+  t.after(() => Object.defineProperty(process, 'platform', { value: platform }));
+  assert.doesNotThrow(await takeLock(randomUUID(), now('first')));
+});
+
+function failNextTruncation(t: TestContext, code: string): void {
+  t.mock.method(fs, 'ftruncateSync').mock.mockImplementationOnce(() => {
+    throw Object.assign(new Error(code), { code });
+  });
+  applyMocks(t);
+}
+
+test('a lock works on a full disk', async (t) => {
+  const subject = randomUUID();
+  failNextTruncation(t, 'ENOSPC');
+  t.after(await takeLock(subject, now('first')));
+  await assert.rejects(takeLock(subject, now('second')), /another command is running/);
+});
+
+test('any other failure to write the lock file is reported', async (t) => {
+  failNextTruncation(t, 'EIO');
+  await assert.rejects(takeLock(randomUUID(), now('first')), { code: 'EIO' });
+});
