@@ -1,10 +1,15 @@
 // @test bundle
 
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
 import { test } from 'node:test';
-import { createToken } from '../../cluster/publish-cluster-config.js';
+import { StateDir, writePrivate } from '@flotilla/cluster';
+import { systemClock } from '@flotilla/process';
+import { createToken, uploadCertificates } from '../../cluster/publish-cluster-config.js';
 import type { TokenOptions } from '../../config/tokens/bootstrap-token.js';
 import { runningMachine } from '../../testing/running-machine.js';
+import { savedControlPlane } from '../../testing/saved-control-plane.js';
+import { certificateKeyTtlMs } from '../../waiting/limits.js';
 import { reuseTokens, withEarlierCredentials } from './earlier-credentials.js';
 
 const options: TokenOptions = { description: 'init', usages: ['signing', 'authentication'], groups: ['nodes'], expiresMs: 24 };
@@ -47,4 +52,24 @@ test('a repeated init reuses a token of the running cluster while that has half 
 
   supervisor.isRunning = false;
   assert.equal(await chosenAt(10_000), undefined);
+});
+
+test('a repeated init reuses the certificate key unless that expires soon', async (t) => {
+  const { state, client } = await runningMachine(t, undefined, { settingsProgress: { revision: 0, sequence: 0 } });
+  const uploadedMs = 1_000_000;
+  const key = Buffer.alloc(32, 1);
+  t.mock.method(systemClock, 'wallMs', () => uploadedMs);
+  writePrivate(join(state.pki, 'ca.key'), 'key');
+  await uploadCertificates(client, state.pki, key, undefined);
+
+  const given = { tokens: [], certificateKey: undefined };
+  const chosenAt = async (nowMs: number) => (await withEarlierCredentials(state, given, nowMs)).certificateKey;
+  assert.equal(await chosenAt(uploadedMs), key.toString('hex'));
+  assert.equal(await chosenAt(uploadedMs + certificateKeyTtlMs - 60_000), undefined);
+});
+
+test('the first init has no earlier credentials', async (t) => {
+  const state = new StateDir(join(savedControlPlane(t).root, 'new'));
+  const given = { tokens: [{ token: undefined, options }], certificateKey: undefined };
+  assert.deepEqual(await withEarlierCredentials(state, given, 0), given);
 });
