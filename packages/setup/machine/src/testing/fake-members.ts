@@ -27,6 +27,8 @@ export class FakeMembers {
   members: FakeMember[];
   /** The changes so far, such as `remove 2`. */
   readonly changes: string[] = [];
+  /** The addresses to which requests were sent. */
+  readonly contacted = new Set<string>();
   /** The gRPC codes with which the next changes fail. */
   readonly rejections: number[] = [];
 
@@ -41,6 +43,7 @@ export class FakeMembers {
 
   #send(options: Dispatcher.DispatchOptions, handler: Dispatcher.DispatchHandler): boolean {
     const { origin, hostname } = new URL(String(options.origin));
+    this.contacted.add(hostname);
     const member = this.members.find(({ address }) => address === hostname);
     if (member === undefined || member.state === 'down' || member.state === 'untrusted') {
       const code = member?.state === 'untrusted' ? 'UNABLE_TO_VERIFY_LEAF_SIGNATURE' : 'ECONNREFUSED';

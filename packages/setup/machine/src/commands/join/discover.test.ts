@@ -26,13 +26,16 @@ async function start(t: TestContext) {
   const other = await CertificateAuthority.create('other', 1, Date.now());
 
   /** Starts a server with a certificate of the other CA. It gives the responses in turn, and then 404. */
-  const discover = async (responses: string[], { host = 'node', chain = '', pins = [publicKeyHash(pinned.pair.cert)] } = {}) => {
+  const discover = async (
+    responses: string[],
+    { host = 'node', chain = '', pins = [publicKeyHash(pinned.pair.cert)], date = new Date(5_000).toUTCString() } = {},
+  ) => {
     const { cert, key } = await other.authority.issue(
       { commonName: 'x', hosts: [host], usages: ['server'], validDays: 1 },
       Date.now(),
     );
     const server = createServer({ cert: cert + chain, key }, (_, response) =>
-      response.writeHead(responses.length > 0 ? 200 : 404, { date: new Date(5_000).toUTCString() }).end(responses.shift()),
+      response.writeHead(responses.length > 0 ? 200 : 404, { date }).end(responses.shift()),
     );
     await once(server.listen(0, '127.0.0.1'), 'listening');
     t.after(() => server.close());
@@ -51,6 +54,20 @@ test('a CA beside the pinned one is accepted only from an API server that the pi
   await assert.rejects(discover([body, body], { host }), /lists a CA that is not pinned/);
   await assert.rejects(discover([body, body], { chain }), /lists a CA that is not pinned/);
   await assert.rejects(discover([body, clusterInfo(pinned.pair.cert)], { host, chain }), /its CAs have changed/);
+});
+
+test('the pinned CA may be an intermediate one', async (t) => {
+  const { pinned: root, other, discover } = await start(t);
+  const intermediate = await root.authority.crossSign(other.authority);
+  const ca = intermediate + root.pair.cert;
+  const body = clusterInfo(ca);
+  const { info } = await discover([body, body], { host: 'kubernetes.default.svc', pins: [publicKeyHash(intermediate)] });
+  assert.equal(info.ca, ca);
+});
+
+test("the cluster's time is unknown if the response has no valid date", async (t) => {
+  const { pinned, discover } = await start(t);
+  assert.equal((await discover([clusterInfo(pinned.pair.cert)], { date: 'unknown' })).clusterMs, undefined);
 });
 
 test("one response is enough if every CA is pinned, or none is, and it gives the cluster's time", async (t) => {

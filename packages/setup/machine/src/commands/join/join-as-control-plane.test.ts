@@ -1,16 +1,20 @@
 // @test bundle process=own
 
 import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
+import { readFileSync, rmSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { StatusError } from '@flotilla/api';
+import { resourceTypes, StatusError } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
-import { certificateNames, keyFileNames, writePrivate } from '@flotilla/cluster';
+import { certificateNames, keyFileNames, StateDir, writePrivate } from '@flotilla/cluster';
+import { isControlPlane } from '@flotilla/operations';
+import { systemClock } from '@flotilla/process';
 import { TestAuthority } from '@flotilla/process/testing';
 import { isolatedNetwork, requires } from '@flotilla/testing';
-import { uploadSettings } from '../../cluster/publish-cluster-config.js';
+import { uploadCertificates, uploadSettings } from '../../cluster/publish-cluster-config.js';
 import { StoreMembers } from '../../cluster/store-members.js';
 import { fakeMember } from '../../testing/fake-members.js';
 import { withoutSystemd } from '../../testing/fake-program.js';
@@ -59,12 +63,12 @@ test("the store's steps are left out with a store elsewhere, and the check of it
 });
 
 /** cp1 joins cp2. Both are at loopback addresses, and the API still lists cp1 from an earlier attempt. */
-async function joining(t: TestContext) {
+async function joining(t: TestContext, changes: object = {}) {
   const [own, peer] = [fakeMember(1, { address: '127.0.8.1', isLearner: true }), fakeMember(2, { address: '127.0.8.2' })];
   const host = { name: own.name, address: own.address };
   const running = await runningMachine(t, [own, peer], { host });
   const cluster = { bootstrap: running.client, key: Buffer.alloc(32) };
-  const steps = joinControlPlaneSteps(running.state, { ...testMachine('cp1'), host }, cluster, running.print);
+  const steps = joinControlPlaneSteps(running.state, { ...testMachine('cp1'), host, ...changes }, cluster, running.print);
   return { ...running, own, peer, run: async (wanted: string) => steps.find(({ id }) => id === wanted)?.run() };
 }
 
@@ -96,6 +100,12 @@ test(
   },
 );
 
+test("a join does not consult the store at the machine's own address", async (t) => {
+  const { store, peer, run } = await joining(t);
+  await run('promote');
+  assert.deepEqual([...store.contacted], [peer.address]);
+});
+
 test('a join promotes its member through the other control planes', async (t) => {
   const { store, own, run } = await joining(t);
   own.state = 'down';
@@ -103,16 +113,60 @@ test('a join promotes its member through the other control planes', async (t) =>
   assert.deepEqual(store.changes, ['promote 1']);
 });
 
-test('a repeated join keeps the member whose data the machine has', async (t) => {
-  const { state, client, store, supervisor, run } = await joining(t);
+/** A join that has come as far as the start of the control plane. */
+async function starting(t: TestContext, changes: object = {}) {
+  const machine = await joining(t, changes);
+  const { state, client, supervisor } = machine;
   supervisor.hasIdentity = false;
   withoutSystemd(t);
   const { cert, key } = new TestAuthority().pair;
   writePrivate(join(state.pki, 'ca.crt'), cert);
   writePrivate(join(state.pki, 'ca.key'), key);
   await uploadSettings(client, testMachine('cp1').settings);
+  return machine;
+}
 
+test('a repeated join keeps the member whose data the machine has', async (t) => {
+  const { state, store, run } = await starting(t);
   await run('start');
   const initialCluster = 'cp2=https://127.0.8.2:2380,cp1=https://127.0.8.1:2380';
   assert.deepEqual([store.changes, state.load()?.machine?.member], [[], { name: 'cp1', initialCluster, state: 'existing' }]);
+});
+
+test('a first join replaces the member that an earlier installation has left at its address', async (t) => {
+  const { state, store, own, run } = await starting(t);
+  rmSync(join(state.root, 'cluster.json'));
+  await run('start');
+  assert.deepEqual(store.changes, ['remove 1', `add ${own.address}`]);
+});
+
+test('with a store elsewhere, a join adds no member', async (t) => {
+  const settings = { ...testMachine('cp1').settings, storeHosts: ['127.0.8.2'] };
+  const { state, store, peer, run } = await starting(t, { settings });
+  store.members = [peer];
+  await run('start');
+  assert.deepEqual([store.changes, state.load()?.machine?.member], [[], undefined]);
+});
+
+test('a join creates certificates that are valid at its time', async (t) => {
+  const { state, client } = await runningMachine(t);
+  const key = Buffer.alloc(32);
+  const nowMs = Date.UTC(2030, 0);
+  t.mock.method(systemClock, 'wallMs', () => nowMs);
+  const fresh = new StateDir(join(state.root, 'new'));
+  await uploadCertificates(client, fresh.pki, key, undefined);
+
+  const [certificates] = joinControlPlaneSteps(fresh, testMachine('cp2'), { bootstrap: client, key }, () => {});
+  await certificates?.run();
+  const { validFrom, validTo } = new X509Certificate(readFileSync(join(fresh.pki, `${certificateNames.kubelet('cp2')}.crt`)));
+  assert.ok(Date.parse(validFrom) <= nowMs && nowMs < Date.parse(validTo), `${validFrom} to ${validTo}`);
+});
+
+test('a join labels its Node as a control plane once that is ready', async (t) => {
+  const { client, run } = await starting(t);
+  const nodes = client.resource(resourceTypes.nodes);
+  const status = { conditions: [{ type: 'Ready', status: 'True' }] };
+  await nodes.create({ apiVersion: 'v1', kind: 'Node', metadata: { name: 'cp1' }, spec: {}, status });
+  await run('label');
+  assert.ok(isControlPlane(await nodes.get('cp1')));
 });
