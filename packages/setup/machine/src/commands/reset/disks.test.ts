@@ -137,6 +137,13 @@ test('the data on a disk can be deleted after the rest of the state was lost', a
   assert.deepEqual(filesWith('cluster'), []);
 });
 
+test('a wipe names a volume that stays because it is a mount point', async (t) => {
+  const { state, directory, assertOwnersStay } = setUp(t, `data/kubelet/volumes/${volume}`, 'mount');
+  await wipe(state);
+  assertOwnersStay();
+  assert.ok(deletionReport(state).endsWith(`of volumes. Kept what Flotilla did not create: ${directory}`));
+});
+
 test('a wipe does not follow another link, and says which files stay', async (t) => {
   const { top, state, lines } = setUp(t, 'logs', 'mount');
   const links = [state.pki, join(state.data, 'kubelet/volumes', volume)];

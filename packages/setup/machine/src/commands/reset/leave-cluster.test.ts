@@ -2,8 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { expectedMembersAnnotation, resourceTypes } from '@flotilla/api';
+import { expectedMembersAnnotation, machineId, resourceTypes } from '@flotilla/api';
 import { applyObject } from '@flotilla/cluster';
+import { systemClock } from '@flotilla/process';
 import { settingsMap } from '../../cluster/publish-cluster-config.js';
 import { fakeMember } from '../../testing/fake-members.js';
 import { laterId, ownId, type RunningMachine, recordMembers, runningMachine } from '../../testing/running-machine.js';
@@ -47,6 +48,14 @@ test("a Node that may be another machine's stays", async (t) => {
   await machine.addNode('cp1', '192.0.2.7');
   assert.deepEqual(await leave(machine), { nodes: ['cp1'], members: ['2'], expected: 'cp1,cp2' });
   assert.match(machine.lines[0] ?? '', /Kept the node cp1/);
+});
+
+test('a Node from before this machine joined stays, although it has the name and the address', async (t) => {
+  const joinedMs = Date.UTC(2100, 0);
+  t.mock.method(systemClock, 'wallMs', () => joinedMs);
+  const machine = await runningMachine(t, undefined, { id: machineId(joinedMs, 'a') });
+  await machine.addNode('cp1', host.address);
+  assert.deepEqual(await leave(machine), { nodes: ['cp1'], members: ['2'], expected: 'cp1,cp2' });
 });
 
 test('a control plane whose Node is gone removes only its member', async (t) => {

@@ -1,12 +1,17 @@
 // @test bundle
 
 import assert from 'node:assert/strict';
-import { existsSync, readdirSync } from 'node:fs';
+import childProcess from 'node:child_process';
+import { EventEmitter } from 'node:events';
+import fs, { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
-import { test } from 'node:test';
-import { type SavedCluster, writePrivate } from '@flotilla/cluster';
+import { type TestContext, test } from 'node:test';
+import { type SavedCluster, type StateDir, writePrivate } from '@flotilla/cluster';
+import { hostsEntryLine } from '../../local/hosts-entry.js';
 import { keptVolumesOf } from '../../local/local-volumes.js';
-import { fakeProgram } from '../../testing/fake-program.js';
+import { fakeProgram, withoutSystemd } from '../../testing/fake-program.js';
+import { runningMachine } from '../../testing/running-machine.js';
 import { savedControlPlane } from '../../testing/saved-control-plane.js';
 import { resetSteps } from './reset.js';
 
@@ -42,4 +47,77 @@ test('a reset warns only if the rules of Services stay', (t) => {
   cleanup?.run();
   cleanup?.run();
   assert.match(lines.join('\n'), /^\[reset\] Removed rules.*\n\[reset\] Warning: failed to remove .*\(no nft\)/);
+});
+
+test('a reset removes the machine from its cluster', async (t) => {
+  const { state, store, print } = await runningMachine(t);
+  await resetSteps(state, state.load(), print)
+    .find(({ id }) => id === 'leave')
+    ?.run();
+  assert.deepEqual(store.changes, ['remove 1']);
+});
+
+/** Redirects /etc into the state directory during the test, so that no file of this machine changes. */
+function redirectEtc(t: TestContext, { root }: StateDir): void {
+  const redirected = (path: unknown) => (String(path).startsWith('/etc/') ? join(root, String(path)) : path);
+  const names = ['statSync', 'readFileSync', 'writeFileSync', 'truncateSync', 'rmSync', 'rmdirSync'] as const;
+  const mocks = names.map((name) => {
+    const original = fs[name];
+    return t.mock.method(fs, name, (path: unknown, ...rest: unknown[]) =>
+      Reflect.apply(original, fs, [redirected(path), ...rest]),
+    );
+  });
+  syncBuiltinESMExports();
+  t.after(() => {
+    for (const { mock } of mocks) mock.restore();
+    syncBuiltinESMExports();
+  });
+}
+
+/** Runs the step that stops the machine. */
+async function stop(t: TestContext) {
+  const { state, supervisor, print } = await runningMachine(t);
+  supervisor.hasIdentity = false;
+  withoutSystemd(t);
+  redirectEtc(t, state);
+  const spawn = t.mock.method(childProcess, 'spawn', (_program: string, _args: readonly string[]) => {
+    const child = new EventEmitter();
+    setImmediate(() => child.emit('exit'));
+    return child;
+  });
+  syncBuiltinESMExports();
+  t.after(() => {
+    spawn.mock.restore();
+    syncBuiltinESMExports();
+  });
+
+  await resetSteps(state, state.load(), print)
+    .find(({ id }) => id === 'stop')
+    ?.run();
+  return { actions: supervisor.actions, commands: spawn.mock.calls.map((call) => call.arguments[1]?.join(' ')) };
+}
+
+test('a reset stops the kubelet first, so that pods get no grace period', async (t) => {
+  assert.deepEqual((await stop(t)).actions, ['stop kubelet', 'terminate pods']);
+});
+
+test('a reset deletes the pods from the container runtime', async (t) => {
+  assert.match((await stop(t)).commands.join(), /kubelet stop-pods .* --remove$/);
+});
+
+test("a reset removes the endpoint from /etc/hosts only if the state is a machine's", (t) => {
+  const state = savedControlPlane(t);
+  const hosts = join(state.root, 'etc/hosts');
+  const text = `127.0.0.1 localhost\n${hostsEntryLine({ address: '192.0.2.1', domain: 'api.local' })}\n`;
+  writePrivate(hosts, text);
+  redirectEtc(t, state);
+  fakeProgram(t, () => ({}));
+  const hostsAfter = (saved: SavedCluster | undefined) => {
+    resetSteps(state, saved, () => {})
+      .find(({ id }) => id === 'cleanup')
+      ?.run();
+    return readFileSync(hosts, 'utf8');
+  };
+  assert.equal(hostsAfter(undefined), text);
+  assert.equal(hostsAfter(state.load()), '127.0.0.1 localhost\n');
 });

@@ -1,9 +1,12 @@
+// @test bundle
+
 import assert from 'node:assert/strict';
 import {
   existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
+  readFileSync,
   realpathSync,
   rmSync,
   statSync,
@@ -14,9 +17,11 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { StateDir } from '@flotilla/cluster';
+import { adminKubeconfigName, StateDir, saveMergedContexts, writePrivate } from '@flotilla/cluster';
+import { TestAuthority } from '@flotilla/process/testing';
 import { keptVolumesOf } from '../../local/local-volumes.js';
 import { ownersFilesInStore } from '../../preflight/owners-files.js';
+import { savedControlPlane } from '../../testing/saved-control-plane.js';
 import { deleteState, deletionReport, isWiped } from './delete-state.js';
 import { wipe } from './wipe.js';
 
@@ -71,6 +76,7 @@ for (const [isDeleted, files, links] of [
   [false, ['data/store/member/a'], ['logs']],
   [false, ['data/store/disk-alarm'], ['data']],
   [false, ['data/photos/store/member', 'kubeconfig'], ['data']],
+  [false, [`${volume}/rows`, 'notes.txt'], [volume]],
   [true, ['pki/ca.key']],
   [true, ['data/images/layers/a', 'data/kubelet-2/a', 'hosts/a']],
   [true, ['kept-volumes/a']],
@@ -84,6 +90,11 @@ for (const [isDeleted, files, links] of [
     else await assert.rejects(wipe(state), /it is not a cluster's state directory/);
     assert.deepEqual([left(), isWiped(state)], isDeleted ? [[], true] : [files, false]);
   });
+
+test('the disk of a store is refused if it is given as the state directory', async (t) => {
+  const { at } = stateWith(t, ['data/store/member/a'], ['data/store']);
+  await assert.rejects(wipe(new StateDir(at('data/store'))), /it is not a cluster's state directory/);
+});
 
 test("empty directories are neither a cluster's nor wiped", async (t) => {
   const { state, at } = stateWith(t, []);
@@ -145,10 +156,63 @@ test('an interrupted wipe leaves the files by which the next one knows a cluster
   assert.ok(left().includes('pki/ca.key'));
 });
 
+test('the files that mark a cluster are deleted after those whose names sort later', async (t) => {
+  const markers = ['cluster.json', 'pki/ca.key'];
+  const { state, left } = stateWith(t, markers, ['logs', 'settings-files']);
+  // The warning about the link `settings-files` interrupts the deletion.
+  t.mock.method(console, 'error', () => assert.fail('interrupted'));
+  await assert.rejects(
+    deleteState(state, state.root, () => false),
+    /interrupted/,
+  );
+  assert.deepEqual(left(), markers);
+});
+
 test("a store's directory may have the owner's files only if it is a disk of its own", (t) => {
   const problem = (file: string, link: string) => ownersFilesInStore(stateWith(t, [file], [link]).state);
   assert.match(problem('data/store/a.csv', 'data') ?? '', /a\.csv is not Flotilla's/);
   assert.equal(problem('data/store/a.csv', 'data/store'), undefined);
   assert.equal(problem('data/store/member/a', 'data'), undefined);
   assert.equal(problem('data/a.csv', 'data'), undefined);
+});
+
+test('a saved cluster is deleted although its keys are gone', async (t) => {
+  const state = savedControlPlane(t);
+  rmSync(state.pki, { recursive: true });
+  await wipe(state);
+  assert.equal(existsSync(state.root), false);
+});
+
+test('a wipe deletes the sockets that a killed supervisor has left', async (t) => {
+  const { state } = stateWith(t, ['pki/ca.key']);
+  const sockets = join(dirname(state.root), 'sockets');
+  t.mock.getter(state, 'sockets', () => sockets);
+  writePrivate(state.controlSocket, '');
+  await wipe(state);
+  assert.equal(existsSync(sockets), false);
+});
+
+test("a wipe removes a merged context only while that is the cluster's", async (t) => {
+  const lines = printedLines(t);
+  const state = savedControlPlane(t);
+  const kubeconfig = (name: string, ca: string) =>
+    JSON.stringify({
+      clusters: [{ name, cluster: { server: `https://${name}`, 'certificate-authority-data': btoa(ca) } }],
+      users: [{ name, user: {} }],
+      contexts: [{ name, context: { cluster: name, user: name } }],
+    });
+  const [ca, otherCa] = [new TestAuthority().pair.cert, new TestAuthority().pair.cert];
+  const { at } = stateWith(t, []);
+  writePrivate(join(state.pki, adminKubeconfigName(state.load()!.cluster)), kubeconfig('admin', ca));
+  writePrivate(at('own'), kubeconfig('own', ca));
+  writePrivate(at('reused'), kubeconfig('reused', otherCa));
+  saveMergedContexts(
+    state,
+    ['own', 'reused'].map((name) => ({ name, path: at(name) })),
+  );
+
+  await wipe(state);
+  assert.deepEqual(lines(), [`Removed the context "own" from ${at('own')}`]);
+  assert.doesNotMatch(readFileSync(at('own'), 'utf8'), /own/);
+  assert.equal(readFileSync(at('reused'), 'utf8'), kubeconfig('reused', otherCa));
 });
