@@ -2,11 +2,14 @@
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
+import fs, { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { type SavedCluster, storePeerUrl, writePrivate } from '@flotilla/cluster';
+import { machineId } from '@flotilla/api';
+import { type Machine, type SavedCluster, storePeerUrl, writePrivate } from '@flotilla/cluster';
+import { systemClock } from '@flotilla/process';
 import { isolatedNetwork, requires } from '@flotilla/testing';
 import { localMembers, storeMemberOf } from '../../cluster/identity/local-member.js';
 import { fakeMember } from '../../testing/fake-members.js';
@@ -16,8 +19,8 @@ import { restoreSteps } from './restore.js';
 import { refuseRunningPeers } from './running-peers.js';
 
 /** A control plane with data, whose store commands only record their flags and create their directory. */
-async function start(t: TestContext, members = [fakeMember(1)]) {
-  const machine = await runningMachine(t, members);
+async function start(t: TestContext, members = [fakeMember(1)], changes: Partial<Machine> = {}) {
+  const machine = await runningMachine(t, members, changes);
   const { state } = machine;
   const snapshot = join(state.root, 'snapshot');
   const dataDir = join(state.data, 'store');
@@ -67,6 +70,32 @@ test('a restored control plane takes its name back from a later machine', async 
   await addNode('cp1', '192.0.2.3', laterId);
   await (await replace()).at(-1)?.run();
   assert.deepEqual(await nodeNames(), []);
+});
+
+test("a restored control plane keeps its predecessor's Node", async (t) => {
+  const joinedMs = Date.UTC(2100, 0);
+  t.mock.method(systemClock, 'wallMs', () => joinedMs);
+  const { replace, addNode, nodeNames } = await start(t, undefined, { id: machineId(joinedMs, 'a') });
+  withoutSystemd(t);
+  await addNode('cp1', '192.0.2.3', machineId(1_000, 'b'));
+  await (await replace()).at(-1)?.run();
+  assert.deepEqual(await nodeNames(), ['cp1']);
+});
+
+test('only on a control plane, a restore must leave the disk above the eviction threshold', async (t) => {
+  const { state, replace } = await start(t);
+  writePrivate(join(state.root, 'snapshot'), '12345');
+  const statfs = t.mock.method(fs, 'statfsSync', () => ({ bsize: 1, blocks: 100, bavail: 18, bfree: 18, files: 0, ffree: 0 }));
+  syncBuiltinESMExports();
+  t.after(() => {
+    statfs.mock.restore();
+    syncBuiltinESMExports();
+  });
+  await assert.rejects(replace(), /to stay above the node's eviction threshold/);
+
+  const { cluster, specs } = state.load()!;
+  state.save({ cluster, specs });
+  await assert.doesNotReject(replace());
 });
 
 test("a restore leaves a machine's pods running, and stops a local cluster's as it is told to", async (t) => {
@@ -143,4 +172,20 @@ test('a restore is refused while the member of another host listens', requires(i
   await assert.rejects(check('store host'), /the store member at 127\.0\.7\.2 is still running/);
   await once(server.close(), 'close');
   await check('machine');
+});
+
+test('a peer that is slow to accept a connection is not taken for stopped', requires(isolatedNetwork), async (t) => {
+  const [own, peer] = [fakeMember(1, { address: '127.0.7.3' }), fakeMember(2, { address: '127.0.7.4' })];
+  const { state } = await runningMachine(t, [own, peer], { host: { name: 'cp1', address: own.address } });
+  const server = createServer((socket) => socket.destroy());
+  t.after(() => server.close());
+  await once(server.listen(2379, peer.address), 'listening');
+
+  // Half a second passes on this clock before any connection is established.
+  t.mock.method(systemClock, 'after', (delayMs: number, fn: () => void) => {
+    if (delayMs <= 500) queueMicrotask(fn);
+    return () => {};
+  });
+  const saved = state.load()!;
+  await assert.rejects(refuseRunningPeers(saved, storeMemberOf(saved)!, state.pki), /at 127\.0\.7\.4 is still running/);
 });
