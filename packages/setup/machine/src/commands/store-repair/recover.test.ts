@@ -12,6 +12,7 @@ import {
   storePeerUrl,
   writePrivate,
 } from '@flotilla/cluster';
+import { systemClock } from '@flotilla/process';
 import { openLocal } from '@flotilla/store-client';
 import { ControlClient } from '@flotilla/supervisor';
 import { LocalMember } from '../../cluster/identity/local-member.js';
@@ -92,4 +93,22 @@ test('rejoin explains how to return to a cluster of new machines, unless a known
 
   StoreMembers.prototype.revision = async () => 1; // `withoutQuorum` restores it.
   await assert.rejects(rejoin(), /with the newest data$/);
+});
+
+test('a recovery ends only once the new store serves', async (t) => {
+  const { state } = withoutQuorum(t, 'ECONNREFUSED');
+  const servesAtMs = 3_000;
+  let nowMs = 0;
+  t.mock.method(systemClock, 'monotonicMs', () => nowMs);
+  t.mock.method(systemClock, 'after', (delayMs: number, wake: () => void) => {
+    nowMs += delayMs;
+    setImmediate(wake);
+    return () => {};
+  });
+  // `withoutQuorum` restores these two.
+  LocalMember.prototype.restore = () => 'aside';
+  StoreMembers.prototype.check = async () => assert.ok(nowMs >= servesAtMs);
+
+  await recoverStore(state, { print() {}, confirm: async () => true });
+  assert.ok(nowMs >= servesAtMs);
 });

@@ -147,3 +147,34 @@ test('a store that an earlier release has configured is not repaired', async (t)
   state.save({ cluster, specs: old });
   await assert.rejects(recover(), /configured by an earlier release; run "flotilla up" first/);
 });
+
+test("a member in a network namespace is reached at its host's forwarded address", async (t) => {
+  const { state, store, recover } = await start(t, []);
+  saveLocalCluster(state);
+  const saved = state.load()!;
+  const controlPlanes = saved.cluster.controlPlanes.map((host, i) => ({ ...host, outside: `192.0.2.${i + 1}` }));
+  state.save({ ...saved, cluster: { ...saved.cluster, controlPlanes } });
+
+  store.members = [fakeMember(2)];
+  await assert.rejects(recover(), (error: Error) =>
+    error.message.includes(`has a quorum (${controlPlanes[1]!.address} responds)`),
+  );
+});
+
+test("a recovery does not take this host's own members for peers that may have a quorum", async (t) => {
+  const { state, store, recover, lines } = await start(t, []);
+  saveLocalCluster(state);
+  store.members = state.load()!.cluster.controlPlanes.map(({ address }, i) => fakeMember(i + 1, { address, state: 'untrusted' }));
+  await recover(false);
+  assert.doesNotMatch(lines.join(), /Warning/);
+});
+
+test('a member of a local cluster rejoins without a check of the encryption keys, which all its members share', async (t) => {
+  const { state, store, data, rejoin, supervisor } = await start(t, []);
+  saveLocalCluster(state);
+  supervisor.isRunning = false;
+  store.members = [fakeMember(1, { address: state.load()!.cluster.controlPlanes[0]!.address })];
+  await data.put({ key: Buffer.from('/registry/secrets/shop/db'), value: Buffer.from('k8s:enc:secretbox:v1:flotilla-lost:') });
+  await rejoin('store-3');
+  assert.deepEqual(supervisor.actions, ['set aside store-3']);
+});
