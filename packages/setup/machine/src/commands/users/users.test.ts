@@ -43,7 +43,7 @@ test('creating, changing and revoking a user complete after an interruption at a
 test('rejects an invalid name, role, namespace or lifetime before any step', async (t) => {
   const client = await start(t);
   for (const [change, ttlMs, message] of [
-    [{ name: 'a,b' }, hourMs, /invalid user name/],
+    [{ name: 'a,b' }, hourMs, /invalid user name "a,b";/],
     [{ name: 'default' }, hourMs, /reserved/],
     [{ role: 'veiw' }, hourMs, /no ClusterRole "veiw"/],
     [{ namespaces: [''] }, hourMs, /no namespace ""/],
@@ -106,4 +106,41 @@ test('a user whose creation stopped before its bindings can be revoked', async (
   await (await createUserSteps(client, { name: 'ann', role: 'view', namespaces: [] }, hourMs, () => {}))[0]?.run();
   for (const step of await revokeUserSteps(client, 'ann')) await step.run();
   assert.deepEqual(await listUsers(client), []);
+});
+
+test('an empty role or namespace is rejected, although the API server responds to its path with a list', async (t) => {
+  const client = await start(t);
+  const { request } = client;
+  t.mock.method(client, 'request', (sent: Parameters<typeof request>[0]) =>
+    request.call(client, { ...sent, path: sent.path.replace(/\/$/, '') }),
+  );
+  await assert.rejects(create(client, 'ann', '', []), /no ClusterRole ""/);
+  await assert.rejects(create(client, 'ann', 'view', ['']), /no namespace ""/);
+});
+
+test('the plan says where the role applies', async (t) => {
+  const client = await start(t);
+  const plan = async (...namespaces: string[]) => {
+    const steps = await createUserSteps(client, { name: 'ann', role: 'view', namespaces }, hourMs, () => {});
+    return steps.map(({ title }) => title).join('\n');
+  };
+  assert.match(await plan(), /Grant the role view in all namespaces,/);
+  assert.match(await plan('shop'), /Grant the role view in shop,/);
+});
+
+test('creating the first user creates the namespace of the accounts', async (t) => {
+  const client = await start(t);
+  await create(client, 'ann', 'view', []);
+  await assert.doesNotReject(client.resource(resourceTypes.namespaces).get('flotilla-users'));
+});
+
+test("the namespace's default account is not revoked as a user", async (t) => {
+  const client = await start(t);
+  await create(client, 'ann', 'view', []);
+  await applyObject(client, {
+    apiVersion: 'v1',
+    kind: 'ServiceAccount',
+    metadata: { name: 'default', namespace: 'flotilla-users' },
+  });
+  await assert.rejects(revokeUserSteps(client, 'default'), /reserved/);
 });
