@@ -310,3 +310,33 @@ test('a failure to read the signed configuration is not taken for its absence', 
   api.fault = (line) => (line.includes('/clusterroles/') ? { code: 400, reason: 'BadRequest' } : undefined);
   await assert.rejects(joining, { code: 400 });
 });
+
+test('a worker of an earlier release does not prevent signing', async (t) => {
+  const { client, state, sign } = await start(t, 'upgraded');
+  const status = { nodeInfo: { kubeletVersion: 'v1.36.0+flotilla.0.8.0' } };
+  const node = { apiVersion: 'v1', kind: 'Node', metadata: { name: 'n1' }, spec: {}, status };
+  await client.resource(resourceTypes.nodes).create(node as never);
+  await sign();
+  assert.notEqual(await readSignedConfig(client, state.pki), undefined);
+});
+
+test('the list of what is signed leaves out the empty keys', async (t) => {
+  const { sign, lines } = await start(t, 'upgraded');
+  await sign(true);
+  assert.match(lines.join('\n'), /^ {2}NodeLoadBalancer: false$/m);
+  assert.doesNotMatch(lines.join('\n'), /StoreHosts/);
+});
+
+test('signing names the values that only this machine has, and not those that it has yet to apply', async (t) => {
+  const { client, state, sign, lines } = await start(t, 'upgraded');
+  await uploadSettings(client, testMachine('cp1').settings);
+  const stored = await readRecord(state, client, true);
+  const entries = [{ key: 'kubelet.podPidsLimit', value: 7, revision: 1, origin: 'command' }] as const;
+  await writeRecord(state, client, stored, committed(stored.record, { revision: 1, entries }));
+
+  await sign();
+  assert.deepEqual(
+    lines.filter((line) => line.includes('Not signed')),
+    ['[settings] Not signed, and kept on cp1: kubelet.maxPods: 50'],
+  );
+});
