@@ -81,3 +81,9 @@ test('the check may be skipped only for a key that reads something other than Se
   await assert.rejects(skipping('configmaps', [earlier], ['secrets']), /secretbox:ours.*another key$/);
   await assert.rejects(skipping('secrets', [ours], ['secrets']), /secretbox:earlier.*another key$/);
 });
+
+test('a file that lacks the writing key is refused while the store is down', async () => {
+  const storedLabels = () => Promise.reject(new Error('the store is down'));
+  const options = { currentPath: '/pki/keys.json', skipped: [] };
+  await assert.rejects(refuseDroppedKeys([rule('secrets', ours)], [], storedLabels, options), /lacks the key secretbox:ours/);
+});
