@@ -1,4 +1,4 @@
-# The annotation of this ClusterRole holds the signed configuration; see src/bootstrap/signed-config.ts.
+# The annotation of this ClusterRole holds the signed configuration; see src/cluster/signed-config.ts.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata: { name: "flotilla:signed-config" }
