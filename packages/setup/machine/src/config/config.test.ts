@@ -35,6 +35,17 @@ describe('tokens', () => {
     assert.equal(describeToken(forever as Persisted<Secret>).expiresMs, undefined);
   });
 
+  test('have no keys in their Secret for options that are not set', () => {
+    const options = { description: '', usages: [], groups: [], expiresMs: undefined };
+    const secret = tokenSecret({ id: 'abcdef', secret: '0123456789abcdef' }, options);
+    assert.deepEqual(Object.keys(secret.data ?? {}), ['token-id', 'token-secret']);
+    assert.deepEqual(describeToken(secret as Persisted<Secret>), { token: 'abcdef.0123456789abcdef', ...options });
+  });
+
+  test('reject a group that is only the prefix', () => {
+    assert.throws(() => checkTokenOptions({ usages: [], groups: ['system:bootstrappers:'] }), /--groups/);
+  });
+
   test('reject invalid usages, groups and TTLs', () => {
     assert.throws(() => checkTokenOptions({ usages: ['x'], groups: [] }), /--usages/);
     assert.throws(() => checkTokenOptions({ usages: [], groups: ['system:masters'] }), /--groups/);
@@ -63,6 +74,12 @@ describe('cluster-info', async () => {
     const info = { server: 'https://10.0.0.1:6443', ca };
     for (const pinned of [pair.cert, previous]) assert.deepEqual(verifyClusterInfo(data, token, [publicKeyHash(pinned)]), info);
     assert.deepEqual(verifyClusterInfo(data, token, []), info);
+  });
+
+  test('is rejected as unsigned if its signature is missing or truncated', () => {
+    const truncated = { kubeconfig, 'jws-kubeconfig-abcdef': `${header}..${signature.slice(0, 8)}` };
+    for (const unsigned of [{ kubeconfig }, truncated])
+      assert.throws(() => verifyClusterInfo(unsigned, token, []), /not signed with this token/);
   });
 
   test('is rejected for a wrong token secret, a modified kubeconfig or an unpinned CA', () => {
