@@ -1,6 +1,7 @@
 // @test tier=all bundle
 
 import assert from 'node:assert/strict';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { resourceTypes, StatusError } from '@flotilla/api';
@@ -74,6 +75,35 @@ test('a repeated "enable" keeps the active key, and rewrites only what it does n
   await runOperation(encryptSecrets(state, 'enable'));
   await runOperation(encryptSecrets(state, 'enable'));
   assert.deepEqual([readEncryptionKeys(state).active, patched], [foreign.name, ['plain']]);
+});
+
+test('"enable" encrypts with a new key, and not with one that was only imported', async (t) => {
+  const { state, configFile } = await start(t);
+  writePrivate(configFile, encryptionConfigText({ keys: [foreign] }));
+  await runOperation(encryptSecrets(state, 'enable'));
+
+  const { keys, active } = readEncryptionKeys(state);
+  assert.deepEqual(
+    keys.map(({ name }) => name),
+    [active, foreign.name],
+  );
+});
+
+test('a history that is compacted already is no failure', async (t) => {
+  const { state, data, put } = await start(t);
+  await put('secrets/shop/db', '{}');
+  const compact = data.compact.bind(data);
+  t.mock.method(data, 'compact', async (revision: number) => {
+    await compact(revision);
+    return compact(revision);
+  });
+  await assert.doesNotReject(runOperation(encryptSecrets(state, 'enable')));
+});
+
+test('the command fails if the earlier versions of Secrets stay in the history', async (t) => {
+  const { state, data } = await start(t);
+  t.mock.method(data, 'compact', () => Promise.reject(new Error('the disk is full')));
+  await assert.rejects(runOperation(encryptSecrets(state, 'enable')), /the disk is full/);
 });
 
 test('no key is created unless every control plane can receive it', async (t) => {
@@ -190,4 +220,30 @@ test('a snapshot is refused if this machine lacks one of its keys, unless it has
 
   state.save({ ...state.load()!, specs: [] });
   await refuseUnreadableSnapshot(state, snapshot);
+});
+
+test("a key is found in a snapshot even if its name spans two of the file's chunks", async (t) => {
+  const { state } = await start(t);
+  const snapshot = join(state.root, 'snapshot');
+  const chunkBytes = 64 * 1_024;
+  const entry = `\0\0\0\x10/registry/secrets/a/b${encryptedWith(foreign.name)}`;
+  writePrivate(snapshot, entry.padStart(chunkBytes + 8, ' '));
+  await assert.rejects(refuseUnreadableSnapshot(state, snapshot), new RegExp(`encrypted with the key ${foreign.name}`));
+});
+
+test('Secrets are read below the prefix that the API server uses', async (t) => {
+  const { state, data, put } = await start(t);
+  const saved = state.load()!;
+  state.save({ ...saved, specs: saved.specs.map((spec) => ({ ...spec, args: ['--etcd-prefix=/custom/'] })) });
+  await put('secrets/shop/other', '{}');
+  await data.put({ key: Buffer.from('/custom/secrets/shop/db'), value: Buffer.from('{}') });
+  assert.deepEqual(await storedSecrets(state), [{ namespace: 'shop', name: 'db', keyName: undefined, provider: undefined }]);
+});
+
+test('a machine without an encryption configuration lacks every key in use', async (t) => {
+  const { state, put, configFile } = await start(t);
+  await put('secrets/shop/db', encryptedWith(first.name));
+  await put('secrets/shop/plain', '{}');
+  rmSync(configFile);
+  assert.deepEqual(await missingKeys(state, ['192.0.2.2']), [first.name]);
 });
