@@ -5,6 +5,7 @@ import { systemClock } from '@flotilla/process';
 import { openLocal, prefixEnd } from '@flotilla/store-client';
 import { until } from '@flotilla/testing';
 import { decodeProtectedHeader } from 'jose';
+import { certificateWaitMs, controlPlaneWaitMs } from '../../waiting/limits.js';
 import type { KeyUpdate } from './install-keys.js';
 import { KeyReceiver, pingHost, sendKeys, watchRequests } from './key-channel.js';
 
@@ -110,4 +111,69 @@ test('a receiver that only watches responds to a request', async (t) => {
   void Promise.allSettled([watchRequests(store, () => calls++)]);
   await until(() => calls === 1);
   await Promise.all([pingHost(store, host), until(() => calls === 2).then(() => receiver.respond(store, host.address))]);
+});
+
+test('a receiver reports whether there was a request for its own address', async (t) => {
+  const { store } = channel(t);
+  const receiver = new KeyReceiver(() => assert.fail('installed'));
+  await store.put({ key: Buffer.from('flotilla-keys/requests/192.0.2.20/1'), value: Buffer.from('{}') });
+  assert.equal(await receiver.respond(store, '192.0.2.2'), false);
+  assert.equal(await receiver.respond(store, '192.0.2.20'), true);
+});
+
+test('a receiver responds to requests in the order in which they were written', async (t) => {
+  const { store, messages } = channel(t);
+  const value = Buffer.from(JSON.stringify({ type: 'ping', version: 2 }));
+  for (const id of ['b', 'c', 'a']) await store.put({ key: Buffer.from(`flotilla-keys/requests/${host.address}/${id}`), value });
+  await new KeyReceiver(async () => {}).respond(store, host.address);
+
+  const responses = (await messages()).toSorted((a, b) => a.modRevision - b.modRevision);
+  assert.deepEqual(
+    responses.map(({ key }) => Buffer.from(key).toString().at(-1)),
+    ['b', 'c', 'a'],
+  );
+});
+
+test('an update that arrives after the receiver has restarted is refused as interrupted', async (t) => {
+  const receiver = new KeyReceiver(() => assert.fail('installed'));
+  const { error } = await channel(t).exchange(receiver, { type: 'install', jwe: '', version: 2 });
+  assert.match(error, /the transfer was interrupted; run the command again/);
+});
+
+test('the sender waits for an installation longer than for other responses', async (t) => {
+  const { store, transfer } = channel(t);
+  t.mock.method(process.stderr, 'write', () => true);
+  const clock = new ManualClock();
+  t.mock.method(systemClock, 'monotonicMs', () => clock.monotonicMs());
+  const { after } = systemClock;
+  t.mock.method(systemClock, 'after', (_: number, fn: () => void) => after(0, fn));
+
+  const slow = new KeyReceiver(async () => {
+    const polls = t.mock.method(store, 'range');
+    clock.advance(2 * certificateWaitMs);
+    await until(() => polls.mock.callCount() >= 2);
+  });
+  await assert.doesNotReject(transfer(slow));
+});
+
+test('the sender gives up on a ping sooner than on an installation', async (t) => {
+  const { store } = channel(t);
+  t.mock.method(process.stderr, 'write', () => true);
+  const clock = new ManualClock();
+  const startMs = clock.monotonicMs();
+  const ticking = setInterval(() => clock.advance(30_000), 1);
+  t.after(() => clearInterval(ticking));
+
+  await assert.rejects(pingHost(store, host, clock), /timed out/);
+  assert.ok(clock.monotonicMs() - startMs < controlPlaneWaitMs);
+});
+
+test('a request does not expire while the sender waits for an installation', async (t) => {
+  const { store } = channel(t);
+  const grant = t.mock.method(store, 'leaseGrant');
+  t.mock.method(store, 'put', () => Promise.reject(new Error('the store is down')));
+  await assert.rejects(sendKeys(store, host, update), /the store is down/);
+
+  const [ttlSeconds = 0] = grant.mock.calls[0]?.arguments ?? [];
+  assert.ok(ttlSeconds * 1_000 > controlPlaneWaitMs);
 });
