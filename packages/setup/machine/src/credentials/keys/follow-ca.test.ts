@@ -70,3 +70,17 @@ for (const [title, credentials, expected] of [
     if (confirmed === bundleId(bundle(credentials.published))) actions.push('confirm');
     assert.deepEqual(actions, expected);
   });
+
+test('a node that has confirmed the CAs does not write its Node again', async (t) => {
+  const { state, client, addNode } = await runningMachine(t);
+  const { cert } = (await create('new')).pair;
+  writePrivate(join(state.pki, 'ca.crt'), cert);
+  const kubeconfig = `clusters:\n- cluster:\n    server: https://api\n    certificate-authority-data: ${btoa(cert)}\n`;
+  await applyObject(client, { apiVersion: 'v1', kind: 'ConfigMap', metadata: infoMap, ...{ data: { kubeconfig } } });
+  const nodes = client.resource<Node>(resourceTypes.nodes);
+  await addNode('n1', '192.0.2.9');
+
+  const patch = t.mock.method(Object.getPrototypeOf(nodes), 'patch');
+  for (let round = 0; round < 2; round++) await followPublishedCa(state, client, await nodes.get('n1'));
+  assert.equal(patch.mock.callCount(), 1);
+});

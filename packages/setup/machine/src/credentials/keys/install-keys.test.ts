@@ -43,3 +43,15 @@ test('a process is restarted only once the one before is healthy, and a stopped 
   await restartComponent(savedControlPlane(t), 'kubelet');
   assert.deepEqual(events, ['look', 'restart a', 'look', 'look', 'restart b', 'look']);
 });
+
+test('a healthy process of the same component does not stand in for the restarted one', async (t) => {
+  const states = [true, false, true];
+  t.mock.method(ControlClient.prototype, 'act', async () => {});
+  t.mock.method(ControlClient.prototype, 'processesOf', async () => [
+    { name: 'other', wanted: false, healthy: true },
+    { name: 'restarted', wanted: true, healthy: states.shift() },
+  ]);
+
+  await restartComponent(savedControlPlane(t), 'kubelet');
+  assert.deepEqual(states, []);
+});

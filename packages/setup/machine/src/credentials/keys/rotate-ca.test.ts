@@ -3,19 +3,25 @@
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
-import { type Node, resourceTypes, type Secret } from '@flotilla/api';
+import { type APIService, type Node, resourceTypes, type Secret } from '@flotilla/api';
 import { applyObject, keyFileNames, type Machine } from '@flotilla/cluster';
 import { ensureStatePki } from '@flotilla/cluster/generate-pki';
 import { allowNodesToJoin, infoMap, readClusterInfo } from '../../cluster/publish-cluster-config.js';
 import { tokenSecretType } from '../../config/tokens/bootstrap-token.js';
-import { bundleId, filesOfCa, readCaBundle, readKeyFiles } from '../../local/key-files.js';
+import { bundleId, caNames, filesOfCa, readCaBundle, readKeyFiles } from '../../local/key-files.js';
 import { fakeKeyHolders } from '../../testing/key-holders.js';
 import { runOperation } from '../../testing/run-operation.js';
 import { runningMachine } from '../../testing/running-machine.js';
 import { testMachine } from '../../testing/test-machine.js';
 import { republishCa } from './follow-ca.js';
-import { tokenKeyId } from './install-keys.js';
-import { nodesWithStaleCas, trustedCasAnnotation, waitForNodesToTrustCas } from './published-ca.js';
+import { installKeys, tokenKeyId } from './install-keys.js';
+import {
+  nodesWithStaleCas,
+  publishCa,
+  removePreviousCredentials,
+  trustedCasAnnotation,
+  waitForNodesToTrustCas,
+} from './published-ca.js';
 import { finishCaRotation, rotateCa } from './rotate-ca.js';
 
 const { settings } = testMachine('cp1');
@@ -176,4 +182,77 @@ test('only a finished rotation is published again after the restore of an older 
   await restore();
   assert.equal(await deletesTokens(), true);
   assert.deepEqual(await published(), own());
+});
+
+test('an installation ends only once the API server publishes the service account keys', async (t) => {
+  const { state, pages, asked } = await start(t);
+  const path = '/openid/v1/jwks';
+  const loaded = pages.get(path)!;
+  pages.set(path, () => {
+    pages.set(path, loaded);
+    return JSON.stringify({ keys: [{ kid: 'earlier' }] });
+  });
+
+  await installKeys(state, { files: readKeyFiles(state.pki) });
+  assert.deepEqual(asked, [path]);
+});
+
+test('a rotation does not begin while a control plane has yet to rejoin the store', async (t) => {
+  const { own, rotate, addNode } = await start(t);
+  await addNode('cp3', '192.0.2.3');
+  await assert.rejects(rotate(), /not members of the store.*cp3/);
+  assert.equal(own().length, 1);
+});
+
+test("a rotation leaves the store's CA alone if the store is external", async (t) => {
+  const { state, rotate } = await start(t);
+  const { cluster, specs } = state.load()!;
+  state.save({ cluster: { ...cluster, externalStore: { endpoints: ['https://192.0.2.1:2379'] } }, specs });
+  await rotate({ until: 'sign' });
+
+  const files = readKeyFiles(state.pki);
+  const counts = caNames.map((name) => [name, bundleId(files[`${name}.crt`] ?? '').split(',').length]);
+  assert.deepEqual(Object.fromEntries(counts), { ca: 2, 'front-proxy-ca': 2, 'store-ca': 1 });
+});
+
+test('a rotation gives the new CAs to the aggregated APIs', async (t) => {
+  const { client, own, rotate } = await start(t);
+  await rotate();
+
+  const { items } = await client.resource<APIService>(resourceTypes.apiServices).list();
+  const bundles = items.map(({ spec }) => bundleId(atob(spec?.caBundle ?? '')));
+  assert.deepEqual([...new Set(bundles)], [own().join()]);
+});
+
+test('the previous CAs are removed from the ConfigMap that aggregated API servers trust', async (t) => {
+  const { state, client } = await start(t);
+  const metadata = { name: 'extension-apiserver-authentication', namespace: 'kube-system' };
+  await applyObject(client, { apiVersion: 'v1', kind: 'ConfigMap', metadata });
+  await removePreviousCredentials(state, client);
+  await assert.rejects(client.resource(resourceTypes.configMaps).get(metadata.name, metadata), /not found/);
+});
+
+test('publishing the CAs installs no aggregated API in a cluster without add-ons', async (t) => {
+  const { state, client } = await start(t);
+  const { cluster, specs } = state.load()!;
+  const { dnsAddress: _, ...withoutAddons } = cluster;
+  state.save({ cluster: withoutAddons, specs });
+  await publishCa(state, client);
+  assert.deepEqual((await client.resource(resourceTypes.apiServices).list()).items, []);
+});
+
+test("a local cluster's nodes need not confirm the CAs", async (t) => {
+  const { state, addNode } = await runningMachine(t);
+  const { cluster, specs } = state.load()!;
+  state.save({ cluster, specs });
+  await addNode('worker', '192.0.2.9');
+  assert.deepEqual(await nodesWithStaleCas(state), []);
+});
+
+test('a local cluster refuses --finish until it signs with the new keys', async (t) => {
+  const { state, rotate, finish } = await start(t);
+  const { cluster, specs } = state.load()!;
+  state.save({ cluster, specs });
+  await rotate({ until: 'sign' });
+  await assert.rejects(finish(), /not in use everywhere yet/);
 });

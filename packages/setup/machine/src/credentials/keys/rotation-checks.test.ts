@@ -27,6 +27,11 @@ test('a worker, a retired machine and a member with another name or address do n
   assert.doesNotThrow(() => refuseFormerMembers(nodes, members));
 });
 
+test('keys may change once each control plane is one of the members', () => {
+  const nodes = [node('cp1', '192.0.2.1'), node('cp2', '192.0.2.2')];
+  assert.doesNotThrow(() => refuseFormerMembers(nodes, [...members, { name: 'cp2', address: '192.0.2.2' }]));
+});
+
 test('an interrupted --finish resumes on every control plane that signs with the new keys', () => {
   const resumes = (command?: string) => [trusting, signing, finished].map((files) => hasBegunToFinish(files, command));
   assert.deepEqual(resumes('flotilla certs rotate-ca --finish'), [false, true, true]);
