@@ -76,7 +76,8 @@ test('a node that has confirmed the CAs does not write its Node again', async (t
   const { cert } = (await create('new')).pair;
   writePrivate(join(state.pki, 'ca.crt'), cert);
   const kubeconfig = `clusters:\n- cluster:\n    server: https://api\n    certificate-authority-data: ${btoa(cert)}\n`;
-  await applyObject(client, { apiVersion: 'v1', kind: 'ConfigMap', metadata: infoMap, ...{ data: { kubeconfig } } });
+  const clusterInfo = { apiVersion: 'v1', kind: 'ConfigMap', metadata: infoMap, data: { kubeconfig } };
+  await applyObject(client, clusterInfo);
   const nodes = client.resource<Node>(resourceTypes.nodes);
   await addNode('n1', '192.0.2.9');
 
