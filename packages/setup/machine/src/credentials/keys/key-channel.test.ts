@@ -159,13 +159,15 @@ test('the sender waits for an installation longer than for other responses', asy
 test('the sender gives up on a ping sooner than on an installation', async (t) => {
   const { store } = channel(t);
   t.mock.method(process.stderr, 'write', () => true);
-  const clock = new ManualClock();
-  const startMs = clock.monotonicMs();
-  const ticking = setInterval(() => clock.advance(30_000), 1);
-  t.after(() => clearInterval(ticking));
+  let nowMs = 0;
+  const after = (delayMs: number, fn: () => void) => {
+    nowMs += delayMs;
+    queueMicrotask(fn);
+    return () => {};
+  };
 
-  await assert.rejects(pingHost(store, host, clock), /timed out/);
-  assert.ok(clock.monotonicMs() - startMs < controlPlaneWaitMs);
+  await assert.rejects(pingHost(store, host, { monotonicMs: () => nowMs, wallMs: () => nowMs, after }), /timed out/);
+  assert.ok(nowMs < controlPlaneWaitMs);
 });
 
 test('a request does not expire while the sender waits for an installation', async (t) => {
