@@ -56,7 +56,9 @@ export class Snapshots {
 
     for (const object of JSON.parse(await kubectl('get', this.#kinds, '--all-namespaces', '--output=json')).items) {
       const { kind, metadata } = object;
-      const content = { ...object, status: undefined, metadata: { ...metadata, resourceVersion: undefined } };
+      // A slice's generation also counts each time that a restarted add-on became unready and ready again.
+      const generation = kind === 'EndpointSlice' ? undefined : metadata.generation;
+      const content = { ...object, status: undefined, metadata: { ...metadata, generation, resourceVersion: undefined } };
       snapshot.set(`${kind} ${metadata.namespace ?? ''}/${metadata.name}`, JSON.stringify(content));
     }
   }
