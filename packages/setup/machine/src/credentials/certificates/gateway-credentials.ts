@@ -1,8 +1,8 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gatewayIdentity, proxyIdentity } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
-import { certificateNames, kubeconfig, kubeconfigNames, writeKeyPair, writePrivate } from '@flotilla/cluster';
+import { certificateNames, kubeconfig, kubeconfigNames, userInKubeconfig, writeKeyPair, writePrivate } from '@flotilla/cluster';
 import { flotillaVersionIn, isOlderVersion } from '@flotilla/process';
 import type { ClusterInfo } from '../../config/tokens/cluster-info.js';
 import { retryWhileBusy } from '../../waiting/wait-for.js';
@@ -11,9 +11,10 @@ import { requestCertificate } from './request-certificate.js';
 /** Longer than any client certificate, with which the default certificate is replaced. */
 const defaultCertificateDays = 3_650;
 
-/** False on a machine that an earlier release set up. */
+/** False on a machine that an earlier release set up, and if the certificate is damaged. */
 export function hasGatewayCredentials(pki: string, node: string): boolean {
-  return existsSync(join(pki, kubeconfigNames.nodeGateway(node)));
+  const path = join(pki, kubeconfigNames.nodeGateway(node));
+  return existsSync(path) && userInKubeconfig(readFileSync(path, 'utf8')) !== undefined;
 }
 
 /**
