@@ -289,6 +289,9 @@ test("--unset refuses the first labels of a machine's name", () => {
   model.machines.set('vm.example.com', testMachine('vm.example.com', { 'kubeletArgs.v': '4' }));
   for (const name of ['machines.vm', 'machines.vm.example'])
     assert.throws(() => propose(unset(name), model.facts, 1), /a section below "machines.vm.example.com"/);
+
+  model.machines.set('vm', testMachine('vm'));
+  assert.throws(() => propose(unset('machines.vm'), model.facts, 1), /a section below "machines.vm"/);
 });
 
 test("a kubelet keeps the flags of its join when the cluster's change", async () => {

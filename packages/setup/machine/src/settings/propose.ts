@@ -106,10 +106,9 @@ function removals(name: string, facts: SettingsFacts): readonly RequestedAssignm
     keys.filter((key) => appliesTo(key, member)).map((key) => ({ key, machine: member.name })),
   );
 
-  // The name may also stop at a dot within a machine's name.
-  const tooWide = ['machines', ...facts.members.map((member) => `machines.${member.name}`)].find((whole) =>
-    isWithin(whole, name),
-  );
+  // The name may also stop at a dot within a machine's name. An exact match sorts before the longer names.
+  const sections = ['machines', ...facts.members.map((member) => `machines.${member.name}`)].sort();
+  const tooWide = sections.find((section) => isWithin(section, name));
   if (tooWide !== undefined) throw new ConfigError(`--unset: name a setting or a section below "${tooWide}"`);
 
   const found = [...shared, ...own].filter((assignment) => isWithin(nameOf(assignment), name));
