@@ -120,11 +120,14 @@ test("connections survive proxy restarts, and --cleanup removes only the proxy's
     );
   }
   const saved = (await listed('flotilla-pods')).replace('chain held {', 'chain saved { }\nchain held {');
+  // The copy must be out of date. One that is saved and loaded before the proxy has finished that write counts as its own table.
+  api.process.send(['networkPolicies', 'default', policy('default/newer', { podSelector: {}, ingress: [{}] })]);
+  await eventually('a newer policy is written', () => isThere(['default/newer']), resyncMs / 2);
   for (const first of ['delete table ip flotilla-pods', '']) {
     await run('nft', ['-f', '-'], `${first}\n${saved}`);
     await eventually(
       'a saved copy is replaced before the periodic resync',
-      async () => !(await isThere(['saved'])),
+      async () => (await isThere(['default/newer'])) && !(await isThere(['saved'])),
       resyncMs / 2,
     );
   }
