@@ -1,6 +1,7 @@
-import { equalJson, isRecord, type Node, parseJson } from '@flotilla/api';
+import { equalJson, type Node, parseJson } from '@flotilla/api';
 import { settingsReportOf } from '@flotilla/api/internal/settings.js';
 import { shellWords } from '@flotilla/base';
+import { flagSections, isCopiedFile } from '@flotilla/cluster/internal/settings.js';
 import type { SavedEntry } from '../access/registry.js';
 import type { Manifest } from '../archive/format.js';
 import { readJsonLines } from '../archive/json-lines.js';
@@ -66,16 +67,17 @@ type Values = Readonly<Record<string, unknown>>;
 function ownSettings(name: string, values: Values, inherited: Values): string[] {
   return Object.entries(values)
     .filter(([key, value]) => !equalJson(value, inherited[key]))
-    .map(([key, value]) => describeSetting(`${sectionOf(name)}.${key}`, value));
+    .map(([key, value]) => describeSetting(name, key, value));
 }
 
 /** Returns the argument of `--set`. A repeated flag has none, because `--set` takes a flag's value as text. */
-function describeSetting(name: string, value: unknown): string {
+function describeSetting(machine: string, key: string, value: unknown): string {
+  const name = `${sectionOf(machine)}.${key}`;
   if (typeof value === 'string') return shellWords(`${name}=${value}`);
-  const isCopiedFile = isRecord(value) && typeof value['path'] === 'string' && typeof value['id'] === 'string';
-  if (isCopiedFile) return shellWords(`${name}=${value['path']}`);
+  if (isCopiedFile(value)) return shellWords(`${name}=${value.path}`);
 
-  const isRepeatedFlag = Array.isArray(value) && /Args\.[^.]+$/.test(name);
+  const [section = ''] = key.split('.');
+  const isRepeatedFlag = Array.isArray(value) && flagSections.has(section);
   if (isRepeatedFlag)
     return `${name}: ${JSON.stringify(value)} (set it with a settings file, because --set cannot repeat a flag)`;
   return shellWords(`${name}=${JSON.stringify(value)}`);

@@ -1,4 +1,5 @@
 import { basename, dirname, join } from 'node:path';
+import { isRecord } from '@flotilla/api';
 import type { StatePaths } from './process-spec.js';
 
 /** Gives one setting, such as `kubelet.maxPods`, a JSON value. Without a value, it removes the setting. */
@@ -15,6 +16,10 @@ export interface CopiedFile {
   readonly id: string;
   /** Omitted where the reader does not need it. */
   readonly content?: string | undefined;
+}
+
+export function isCopiedFile(value: unknown): value is CopiedFile {
+  return isRecord(value) && typeof value['path'] === 'string' && typeof value['id'] === 'string';
 }
 
 /** How far a machine has followed `flotilla change settings`. */

@@ -1,6 +1,7 @@
 import { isAbsolute } from 'node:path';
 import type { ExternalStore } from '@flotilla/cluster';
 import { shellQuote } from '@flotilla/cluster';
+import { isCopiedFile } from '@flotilla/cluster/internal/settings.js';
 import { ConfigError } from '@flotilla/process';
 import { readSettings } from '../config/cluster-settings.js';
 import { parseConfig } from '../config/config-file.js';
@@ -11,7 +12,7 @@ import { requestOfConfig, takesFile } from '../settings/read-request.js';
 import { type Entry, emptyRecord, type SettingsRecord } from '../settings/record.js';
 import { recordCopyName } from '../settings/record-store.js';
 import type { RequestedAssignment, SettingsRequest } from '../settings/request.js';
-import { assign, assignmentsOf, isCopiedFile, nest } from '../settings/values.js';
+import { assign, assignmentsOf, nest } from '../settings/values.js';
 import type { ClusterFile, RemoteHost } from './cluster-file.js';
 import type { HostState } from './host-states.js';
 import { initFlag } from './init-plan.js';

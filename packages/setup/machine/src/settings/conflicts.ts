@@ -1,4 +1,5 @@
 import { defaultDnsDomain, hasNodeLoadBalancer } from '@flotilla/cluster';
+import { isCopiedFile } from '@flotilla/cluster/internal/settings.js';
 import { ConfigError } from '@flotilla/process';
 import { checkPool, parseSettings, writeSettings } from '../config/cluster-settings.js';
 import { settingsBytesMax } from '../waiting/limits.js';
@@ -6,7 +7,7 @@ import { type SettingsFacts, sharedValues } from './facts.js';
 import { withClusterValues } from './machine-values.js';
 import { type Change, committed, type Entry, sharedEntries } from './record.js';
 import { nameOf, type RequestedAssignment, type SettingsRequest } from './request.js';
-import { assign, isCopiedFile, isSameValue, sectionOf, type Values, valueText } from './values.js';
+import { assign, isSameValue, sectionOf, type Values, valueText } from './values.js';
 
 /** With another value, the daemon is healthy but has left its data or identity behind, and going back does not repair that. */
 const identityKeys = [

@@ -1,8 +1,9 @@
+import { isCopiedFile } from '@flotilla/cluster/internal/settings.js';
 import { currentValues, eventualValues, type SettingsFacts, sharedValues } from './facts.js';
 import { takesFile } from './read-request.js';
 import { type Entry, entriesFor } from './record.js';
 import type { SettingsRequest } from './request.js';
-import { isCopiedFile, isSameValue, isWithin, sectionOf, valueText } from './values.js';
+import { isSameValue, isWithin, sectionOf, valueText } from './values.js';
 
 /** The values that an entry replaces: on each machine, or else in what new machines get. */
 export function replacedValues(

@@ -1,6 +1,6 @@
 import type { ClusterSettings } from '@flotilla/cluster';
 import { controlPlaneTaint, type Machine } from '@flotilla/cluster';
-import type { Assignment } from '@flotilla/cluster/internal/settings.js';
+import { type Assignment, isCopiedFile } from '@flotilla/cluster/internal/settings.js';
 import { ConfigError } from '@flotilla/process';
 import type { MachineFlags, MachineOptions } from './machine-options.js';
 import { clusterValues, flagAssignments, machineValues, withAssignments } from './machine-values.js';
@@ -10,7 +10,6 @@ import {
   assignmentsOf,
   defaultValues,
   difference,
-  isCopiedFile,
   isSameValue,
   isWithin,
   pathOf,

@@ -1,18 +1,7 @@
 import { type AddonName, type ClusterSettings, controlPlaneTaint, type Machine } from '@flotilla/cluster';
-import { type Assignment, flagSections } from '@flotilla/cluster/internal/settings.js';
+import { type Assignment, flagSections, isCopiedFile } from '@flotilla/cluster/internal/settings.js';
 import { namedArgs } from '../config/cluster-settings.js';
-import {
-  assign,
-  assignmentsOf,
-  difference,
-  flatten,
-  isCopiedFile,
-  keyOf,
-  nest,
-  pathOf,
-  sectionOf,
-  type Values,
-} from './values.js';
+import { assign, assignmentsOf, difference, flatten, keyOf, nest, pathOf, sectionOf, type Values } from './values.js';
 
 const headers = {
   kubelet: { apiVersion: 'kubelet.config.k8s.io/v1beta1', kind: 'KubeletConfiguration' },

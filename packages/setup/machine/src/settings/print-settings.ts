@@ -1,4 +1,5 @@
 import type { StateDir } from '@flotilla/cluster';
+import { isCopiedFile } from '@flotilla/cluster/internal/settings.js';
 import { ConfigError } from '@flotilla/process';
 import { stringifyYaml } from '@flotilla/yaml';
 import { connectAsAdmin, withClient } from '../cluster/api-clients.js';
@@ -6,7 +7,7 @@ import { refuseStopped } from '../local/preconditions.js';
 import { eventualValues, lagOf, type Member, observeSettings, refuseWorker, type SettingsFacts, sharedValues } from './facts.js';
 import { nameOf, type RequestedAssignment } from './request.js';
 import { isClaim, unverifiedShared } from './unverified.js';
-import { appliesTo, assign, difference, isCopiedFile, machineKeys, nest, pathOf, type Values, valueText } from './values.js';
+import { appliesTo, assign, difference, machineKeys, nest, pathOf, type Values, valueText } from './values.js';
 
 /** @param fileKey selects the contents of that setting's file instead */
 export async function readSettingsText(state: StateDir, fileKey: string | undefined): Promise<string> {

@@ -1,4 +1,5 @@
 import { isAbsolute } from 'node:path';
+import { isCopiedFile } from '@flotilla/cluster/internal/settings.js';
 import { ConfigError } from '@flotilla/process';
 import { checkChange, checkFixed, refuseConflicts } from './conflicts.js';
 import { changeLines, recordingLine, remarks, replacedValues } from './describe-change.js';
@@ -8,17 +9,7 @@ import { takesFile } from './read-request.js';
 import { type Change, type Entry, entriesFor, isSameTarget, type Target } from './record.js';
 import { nameOf, type RequestedAssignment, type SettingsRequest } from './request.js';
 import { isClaim, unverifiedShared } from './unverified.js';
-import {
-  appliesTo,
-  defaultValues,
-  isCopiedFile,
-  isSameName,
-  isSameValue,
-  isWithin,
-  machineKeys,
-  pathOf,
-  sectionOf,
-} from './values.js';
+import { appliesTo, defaultValues, isSameName, isSameValue, isWithin, machineKeys, pathOf, sectionOf } from './values.js';
 
 /** A change that is not in the record yet. */
 export interface ProposedChange extends Change, Pick<SettingsRequest, 'decidedBy'> {

@@ -1,11 +1,11 @@
 import { isIP, isIPv4 } from 'node:net';
 import { isRecord } from '@flotilla/api';
 import { parseDisabledAddons } from '@flotilla/cluster';
-import { type Assignment, flagSections } from '@flotilla/cluster/internal/settings.js';
+import { type Assignment, flagSections, isCopiedFile } from '@flotilla/cluster/internal/settings.js';
 import { ConfigError } from '@flotilla/process';
 import { readRuntime } from './machine-options.js';
 import type { Origin } from './record.js';
-import { flatten, isCopiedFile, keyOf, machineKeys, type Values } from './values.js';
+import { flatten, keyOf, machineKeys, type Values } from './values.js';
 
 /** A value for all machines, or for the one that is named. */
 export interface RequestedAssignment extends Assignment {

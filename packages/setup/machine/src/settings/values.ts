@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isRecord } from '@flotilla/api';
-import type { Assignment, CopiedFile } from '@flotilla/cluster/internal/settings.js';
+import { type Assignment, isCopiedFile } from '@flotilla/cluster/internal/settings.js';
 
 /** Settings by their keys. A key is a path with dots, such as `kubelet.maxPods`; a dot within a name has a backslash before it. */
 export type Values = Readonly<Record<string, unknown>>;
@@ -45,10 +45,6 @@ export function isWithin(key: string, name: string): boolean {
 /** Whether two names are equal but for the escapes of their dots. */
 export function isSameName(a: string, b: string): boolean {
   return pathOf(a).join('.') === pathOf(b).join('.');
-}
-
-export function isCopiedFile(value: unknown): value is CopiedFile {
-  return isRecord(value) && typeof value['path'] === 'string' && typeof value['id'] === 'string';
 }
 
 export function withoutContent(value: unknown): unknown {

@@ -1,11 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { flagOf, keyFileNames, type StateDir } from '@flotilla/cluster';
-import type { Assignment, CopiedFile } from '@flotilla/cluster/internal/settings.js';
+import { type Assignment, type CopiedFile, isCopiedFile } from '@flotilla/cluster/internal/settings.js';
 import { ConfigError } from '@flotilla/process';
 import { apiServersOf } from '../../credentials/keys/install-keys.js';
 import { storedKeyLabels } from '../../credentials/keys/stored-secrets.js';
-import { isCopiedFile } from '../values.js';
 import { droppedKeys, type EncryptionRules, readEncryptionRules, withKeysForReading } from './encryption-file.js';
 import { type CheckName, failureText } from './names.js';
 
