@@ -1,16 +1,15 @@
 import assert from 'node:assert/strict';
 import fs, { mkdtempSync, readdirSync, readFileSync, readlinkSync, realpathSync, rmSync, statSync } from 'node:fs';
-import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { mockBuiltin } from '@flotilla/testing';
 import { writeFileAtomic } from './atomic-write.js';
 
 function setUp(t: TestContext, onSync: (path: string) => void) {
   const top = realpathSync(mkdtempSync(join(tmpdir(), 'flotilla-atomic-')));
   t.after(() => rmSync(top, { recursive: true }));
-  t.mock.method(fs, 'fsyncSync', (fd: number) => onSync(relative(top, readlinkSync(`/proc/self/fd/${fd}`))));
-  syncBuiltinESMExports();
+  mockBuiltin(t, fs, 'fsyncSync', (fd: number) => onSync(relative(top, readlinkSync(`/proc/self/fd/${fd}`))));
   return top;
 }
 

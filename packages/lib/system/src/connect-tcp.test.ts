@@ -4,11 +4,10 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import dns from 'node:dns/promises';
 import { once } from 'node:events';
-import { syncBuiltinESMExports } from 'node:module';
 import { type AddressInfo, createServer, isIP } from 'node:net';
 import type { TestContext } from 'node:test';
 import { ManualClock } from '@flotilla/base';
-import { fileRequires, isolatedNetwork, privileged, program } from '@flotilla/testing';
+import { fileRequires, isolatedNetwork, mockBuiltin, privileged, program } from '@flotilla/testing';
 import { connectTcp } from './connect-tcp.js';
 
 const { test } = fileRequires(privileged, isolatedNetwork, program('nft'));
@@ -18,8 +17,7 @@ const unroutable = '2001:db8::10';
 
 /** Gives every name these addresses, starts a server on 127.0.0.1, and filters the packets to its port. */
 async function setUp(t: TestContext, addresses: string[], rule = 'accept') {
-  const lookup = t.mock.method(dns, 'lookup', async () => addresses.map((address) => ({ address, family: isIP(address) })));
-  syncBuiltinESMExports();
+  mockBuiltin(t, dns, 'lookup', async () => addresses.map((address) => ({ address, family: isIP(address) })));
   const server = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;
@@ -31,8 +29,6 @@ async function setUp(t: TestContext, addresses: string[], rule = 'accept') {
   t.after(() => {
     execFileSync('nft', ['delete table ip path']);
     server.close();
-    lookup.mock.restore();
-    syncBuiltinESMExports();
   });
   return { host: 'server.test', port };
 }

@@ -15,13 +15,12 @@ import fs, {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
 import { ManualClock } from '@flotilla/base';
-import { fileRequires, findProgram, longRun, program, requires, rootUser, until } from '@flotilla/testing';
+import { fileRequires, findProgram, longRun, mockBuiltin, program, requires, rootUser, until } from '@flotilla/testing';
 import { lockPath, takeLock, withKeysLock } from './process-lock.js';
 import { StateDir } from './state-dir.js';
 
@@ -178,18 +177,8 @@ test('a refused taker leaves no descriptor open', async (t) => {
   assert.equal(openFiles.filter((file) => file?.isFile() && file.ino === ino).length, 1);
 });
 
-/** Makes named imports follow the test's mocks of built-in modules, until the test ends. */
-function applyMocks(t: TestContext): void {
-  syncBuiltinESMExports();
-  t.after(() => {
-    t.mock.restoreAll();
-    syncBuiltinESMExports();
-  });
-}
-
 function uninstallFlock(t: TestContext): void {
-  t.mock.method(childProcess, 'spawnSync', () => ({ status: null, stderr: null, error: new Error('spawnSync flock ENOENT') }));
-  applyMocks(t);
+  mockBuiltin(t, childProcess, 'spawnSync', () => ({ status: null, stderr: null, error: new Error('spawnSync flock ENOENT') }));
 }
 
 test('without flock, the error names its package', async (t) => {
@@ -208,10 +197,9 @@ test('a system other than Linux needs no flock', async (t) => {
 });
 
 function failNextTruncation(t: TestContext, code: string): void {
-  t.mock.method(fs, 'ftruncateSync').mock.mockImplementationOnce(() => {
+  mockBuiltin(t, fs, 'ftruncateSync', fs.ftruncateSync).mock.mockImplementationOnce(() => {
     throw Object.assign(new Error(code), { code });
   });
-  applyMocks(t);
 }
 
 test('a lock works on a full disk', async (t) => {

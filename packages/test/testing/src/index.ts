@@ -6,6 +6,7 @@ export * from './free-port.js';
 export * from './host-network.js';
 export * from './http-proxy.js';
 export { codeIn, markdownPages } from './markdown.js';
+export * from './mock-builtin.js';
 export * from './record-duration.js';
 export * from './requirements.js';
 export { ownCpuCgroup } from './runner/cpu-cgroup.js';

@@ -5,9 +5,9 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
-import { syncBuiltinESMExports } from 'node:module';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
+import { mockBuiltin } from '@flotilla/testing';
 import { PodLogs } from '../logs/pod-logs.js';
 import { open, podWith } from '../testing/test-volumes.js';
 
@@ -26,8 +26,7 @@ test('a hostPath of /var/log/ has the paths that Fluent Bit, Vector and Alloy de
 test('a node without /etc/machine-id provides a stable one', async (t) => {
   const { dir, manager } = await open(t);
   const { existsSync } = fs;
-  t.mock.method(fs, 'existsSync', (path: string) => path !== '/etc/machine-id' && existsSync(path));
-  syncBuiltinESMExports();
+  mockBuiltin(t, fs, 'existsSync', (path: string) => path !== '/etc/machine-id' && existsSync(path));
   const pod = podWith([{ name: 'id', hostPath: { path: '/etc/machine-id', type: 'File' } }]);
   const read = async () => readFile((await manager.prepare(pod)).get('id')!, 'utf8');
   assert.match(await read(), /^[0-9a-f]{32}\n$/);

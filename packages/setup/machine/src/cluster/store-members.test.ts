@@ -2,7 +2,6 @@
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { syncBuiltinESMExports } from 'node:module';
 import net from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,6 +9,7 @@ import { type TestContext, test } from 'node:test';
 import { ManualClock } from '@flotilla/base';
 import { certificateNames, storePeerUrl } from '@flotilla/cluster';
 import { systemClock } from '@flotilla/process';
+import { mockBuiltin } from '@flotilla/testing';
 import { type FakeMember, FakeMembers, fakeMember } from '../testing/fake-members.js';
 import { savedControlPlane } from '../testing/saved-control-plane.js';
 import { readyMembers, StoreMembers } from './store-members.js';
@@ -120,16 +120,11 @@ function storeOnVirtualTime(t: TestContext, members: FakeMember[]) {
   });
   t.mock.method(process.stderr, 'write', () => true);
 
-  const connect = t.mock.method(net, 'connect', ({ host }: { host: string }) => {
+  mockBuiltin(t, net, 'connect', ({ host }: { host: string }) => {
     const socket = new net.Socket();
     const isListening = members.some(({ address, state }) => address === host && state !== 'down');
     systemClock.after(2_000, () => (isListening ? socket.emit('connect') : socket.destroy(new Error('refused'))));
     return socket;
-  });
-  syncBuiltinESMExports();
-  t.after(() => {
-    connect.mock.restore();
-    syncBuiltinESMExports();
   });
   return { ...storeOf(t, members), clock };
 }

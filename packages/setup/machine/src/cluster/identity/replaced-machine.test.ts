@@ -3,10 +3,10 @@
 import assert from 'node:assert/strict';
 import childProcess from 'node:child_process';
 import { EventEmitter } from 'node:events';
-import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { type Machine, writePrivate } from '@flotilla/cluster';
+import { mockBuiltin } from '@flotilla/testing';
 import { hasBeenSetUp, loadMachine, refuseStopped } from '../../local/preconditions.js';
 import { fakeMember } from '../../testing/fake-members.js';
 import { laterId, ownId, recordMembers, runningMachine } from '../../testing/running-machine.js';
@@ -49,16 +49,11 @@ test('a machine that yields stops its pods, keeps only its store member, and ref
 test('a machine that yields also stops the pods that its kubelet does not know', async (t) => {
   const { state } = await runningMachine(t);
   const commands: string[] = [];
-  const spawn = t.mock.method(childProcess, 'spawn', (_: string, args: readonly string[]) => {
+  mockBuiltin(t, childProcess, 'spawn', (_: string, args: readonly string[]) => {
     commands.push(args.slice(-4).join(' '));
     const child = new EventEmitter();
     setImmediate(() => child.emit('exit', 0));
     return child;
-  });
-  syncBuiltinESMExports();
-  t.after(() => {
-    spawn.mock.restore();
-    syncBuiltinESMExports();
   });
 
   await yieldToSuccessor(state, state.load()!, successor);

@@ -4,10 +4,10 @@ import assert from 'node:assert/strict';
 import childProcess from 'node:child_process';
 import { EventEmitter } from 'node:events';
 import fs, { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { type SavedCluster, type StateDir, writePrivate } from '@flotilla/cluster';
+import { mockBuiltin } from '@flotilla/testing';
 import { hostsEntryLine } from '../../local/hosts-entry.js';
 import { keptVolumesOf } from '../../local/local-volumes.js';
 import { fakeProgram, withoutSystemd } from '../../testing/fake-program.js';
@@ -61,17 +61,10 @@ test('a reset removes the machine from its cluster', async (t) => {
 function redirectEtc(t: TestContext, { root }: StateDir): void {
   const redirected = (path: unknown) => (String(path).startsWith('/etc/') ? join(root, String(path)) : path);
   const names = ['statSync', 'readFileSync', 'writeFileSync', 'truncateSync', 'rmSync', 'rmdirSync'] as const;
-  const mocks = names.map((name) => {
+  for (const name of names) {
     const original = fs[name];
-    return t.mock.method(fs, name, (path: unknown, ...rest: unknown[]) =>
-      Reflect.apply(original, fs, [redirected(path), ...rest]),
-    );
-  });
-  syncBuiltinESMExports();
-  t.after(() => {
-    for (const { mock } of mocks) mock.restore();
-    syncBuiltinESMExports();
-  });
+    mockBuiltin(t, fs, name, (path: unknown, ...rest: unknown[]) => Reflect.apply(original, fs, [redirected(path), ...rest]));
+  }
 }
 
 /** Runs the step that stops the machine. */
@@ -80,15 +73,10 @@ async function stop(t: TestContext) {
   supervisor.hasIdentity = false;
   withoutSystemd(t);
   redirectEtc(t, state);
-  const spawn = t.mock.method(childProcess, 'spawn', (_program: string, _args: readonly string[]) => {
+  const spawn = mockBuiltin(t, childProcess, 'spawn', (_program: string, _args: readonly string[]) => {
     const child = new EventEmitter();
     setImmediate(() => child.emit('exit'));
     return child;
-  });
-  syncBuiltinESMExports();
-  t.after(() => {
-    spawn.mock.restore();
-    syncBuiltinESMExports();
   });
 
   await resetSteps(state, state.load(), print)

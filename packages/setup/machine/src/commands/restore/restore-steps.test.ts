@@ -3,14 +3,13 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import fs, { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
-import { syncBuiltinESMExports } from 'node:module';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { machineId } from '@flotilla/api';
 import { type Machine, type SavedCluster, storePeerUrl, writePrivate } from '@flotilla/cluster';
 import { systemClock } from '@flotilla/process';
-import { isolatedNetwork, requires } from '@flotilla/testing';
+import { isolatedNetwork, mockBuiltin, requires } from '@flotilla/testing';
 import { localMembers, storeMemberOf } from '../../cluster/identity/local-member.js';
 import { fakeMember } from '../../testing/fake-members.js';
 import { fakeProgram, withoutSystemd } from '../../testing/fake-program.js';
@@ -85,12 +84,7 @@ test("a restored control plane keeps its predecessor's Node", async (t) => {
 test('only on a control plane, a restore must leave the disk above the eviction threshold', async (t) => {
   const { state, replace } = await start(t);
   writePrivate(join(state.root, 'snapshot'), '12345');
-  const statfs = t.mock.method(fs, 'statfsSync', () => ({ bsize: 1, blocks: 100, bavail: 18, bfree: 18, files: 0, ffree: 0 }));
-  syncBuiltinESMExports();
-  t.after(() => {
-    statfs.mock.restore();
-    syncBuiltinESMExports();
-  });
+  mockBuiltin(t, fs, 'statfsSync', () => ({ bsize: 1, blocks: 100, bavail: 18, bfree: 18, files: 0, ffree: 0 }));
   await assert.rejects(replace(), /to stay above the node's eviction threshold/);
 
   const { cluster, specs } = state.load()!;

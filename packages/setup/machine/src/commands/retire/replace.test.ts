@@ -2,10 +2,10 @@
 
 import assert from 'node:assert/strict';
 import dns from 'node:dns/promises';
-import { syncBuiltinESMExports } from 'node:module';
 import { type TestContext, test } from 'node:test';
 import { resourceTypes } from '@flotilla/api';
 import { systemClock } from '@flotilla/process';
+import { mockBuiltin } from '@flotilla/testing';
 import { uploadSettings } from '../../cluster/publish-cluster-config.js';
 import { setSchedulable } from '../../settings/schedulable.js';
 import { readVacancies } from '../../settings/vacancies.js';
@@ -80,12 +80,7 @@ for (const [title, number, silentMs, kind] of [
   });
 
 test('an endpoint whose name does not resolve stays as it is', async (t) => {
-  const lookup = t.mock.method(dns, 'lookup', () => Promise.reject(new Error('ENOTFOUND')));
-  syncBuiltinESMExports();
-  t.after(() => {
-    lookup.mock.restore();
-    syncBuiltinESMExports();
-  });
+  mockBuiltin(t, dns, 'lookup', () => Promise.reject(new Error('ENOTFOUND')));
   const { ids } = await replacing(t, 3, { controlPlaneEndpoint: 'api.invalid:6443' });
   assert.deepEqual(ids, ['give-up', 'delete-node']);
 });
