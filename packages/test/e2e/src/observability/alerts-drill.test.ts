@@ -40,11 +40,12 @@ const sh = (script: string, vm = 'vm1') => site.sh(vm, `export RESTIC_PASSWORD=s
 const kubectl = 'kubectl --kubeconfig=/var/lib/flotilla/pki/admin.conf';
 const headlines = (from: number) => messages.slice(from).flatMap((text) => text.match(/^(Problem|Warning|Resolved): .*/gm) ?? []);
 
-/** Waits for a message, and says how long that took. */
-async function arrives(pattern: RegExp, report: (text: string) => void): Promise<string> {
+/** Waits for a message after the first `from`, and says how long that took. */
+async function arrives(from: number, pattern: RegExp, report: (text: string) => void): Promise<string> {
   const startMs = Date.now();
-  await until(() => messages.some((text) => pattern.test(text)), waitMs).catch(() => assert.fail(messages.join('\n\n')));
-  const message = messages.find((text) => pattern.test(text)) ?? '';
+  const find = () => messages.slice(from).find((text) => pattern.test(text));
+  await until(() => find() !== undefined, waitMs).catch(() => assert.fail(messages.join('\n\n')));
+  const message = find() ?? '';
   report(`after ${Math.round((Date.now() - startMs) / 1_000)} s: ${message}`);
   return message;
 }
@@ -90,7 +91,7 @@ test('a failing backup and a failing renewal each give one message, and one when
   renameSync(repository, `${repository}.away`);
   const fails = async (state: RegExp, message: RegExp) => {
     await eventually(`${state}`, async () => assert.match(await sh(annotations), state), waitMs, 5_000);
-    return arrives(message, (text) => t.diagnostic(text));
+    return arrives(from, message, (text) => t.diagnostic(text));
   };
   const [, renewal] = await Promise.all([
     fails(/last-error/, /^Problem: The scheduled backup on vm1 failed/m),
@@ -103,7 +104,7 @@ test('a failing backup and a failing renewal each give one message, and one when
   await sh(`flotilla backup schedule --repository ${repository} --every 24h`);
   await Promise.all(
     ['The scheduled backup', 'The certificate'].map((what) =>
-      arrives(new RegExp(`^Resolved: ${what}`, 'm'), (text) => t.diagnostic(text)),
+      arrives(from, new RegExp(`^Resolved: ${what}`, 'm'), (text) => t.diagnostic(text)),
     ),
   );
   // The next renewal of this short certificate would coincide with the next fault.
@@ -117,19 +118,19 @@ test('the loss of the VM that sends gives one message, and its return another', 
     `kubectl -n kube-system get configmap flotilla-alerts-status -o 'jsonpath={..alerts\\.flotilla\\.local/sender}'`,
   );
   await site.machines.powerOff(sender);
-  await arrives(new RegExp(`^Problem: .*${sender}`, 'm'), (text) => t.diagnostic(text));
+  await arrives(from, new RegExp(`^Problem: .*${sender}`, 'm'), (text) => t.diagnostic(text));
   await site.machines.reboot(sender);
   await sh(`nft '${firewall}'; flotilla start`, sender);
-  await arrives(new RegExp(`^Resolved: .*${sender}`, 'm'), (text) => t.diagnostic(text));
+  await arrives(from, new RegExp(`^Resolved: .*${sender}`, 'm'), (text) => t.diagnostic(text));
   assert.equal(messages.length - from, 2, headlines(from).join('\n'));
 });
 
 test('without a quorum, one control plane sends', async (t) => {
   const from = messages.length;
   for (const vm of ['vm1', 'vm2']) await sh('flotilla stop store', vm);
-  await arrives(/^Problem: The store has no quorum/m, (text) => t.diagnostic(text));
+  await arrives(from, /^Problem: The store has no quorum/m, (text) => t.diagnostic(text));
   for (const vm of ['vm1', 'vm2']) await sh('flotilla start store', vm);
-  await arrives(/^Resolved: The store has no quorum/m, (text) => t.diagnostic(text));
+  await arrives(from, /^Resolved: The store has no quorum/m, (text) => t.diagnostic(text));
   assert.equal(messages.length - from, 2, headlines(from).join('\n'));
 });
 
