@@ -22,6 +22,7 @@ const clusterFiles = [
   ...['pki/ca.key', 'kubeconfig', 'logs/store.log', 'store-members/members.json', 'data/wireguard.key', 'data/images/blobs/a'],
   ...['data/store/member/db/a', 'data/store.before-1/member/db/a', 'data/snapshots/ab-20270101T000000Z-cp1.snapshot'],
   ...['data/kubelet/pods/a/etc-hosts', `data/kubelet/volumes/${volume}/rows`, 'data/kubelet/volumes/.flotilla-work/a'],
+  'data/kubelet/reserve-pod-memory',
 ];
 const places = ['', 'data', 'data/store', 'data/images', 'data/kubelet', 'data/kubelet/volumes', 'logs'];
 const ways = ['mount', 'bind mount', 'link'] as const;
