@@ -81,18 +81,15 @@ export class LayerDirectories {
   }
 
   /**
-   * Renames layers out of the store.
+   * Renames layers out of the store, except those that a process is adding.
    * @returns a function that deletes their files
    */
   async detachLayers(names: Iterable<string>): Promise<() => Promise<void>> {
     const taken: string[] = [];
     for (const name of names) {
-      const folder = join(this.#work, `${name}${deletedPart}${randomBytes(4).toString('hex')}`);
-      await rm(this.#record(name), { force: true });
-      await rename(join(this.dir, name), folder).catch((error: NodeJS.ErrnoException) => {
-        if (error.code !== 'ENOENT') throw error; // ENOENT means that the layer was already deleted manually.
-      });
-      taken.push(folder);
+      // Until `ensure` has written a layer's record, only its lock tells it from what a killed process left.
+      const release = await lockFile(join(this.#locks, name), { wait: false });
+      if (release !== undefined) taken.push(await this.#detach(name).finally(release));
     }
     return async () => {
       for (const folder of taken) await rm(folder, { recursive: true, force: true });
@@ -123,6 +120,15 @@ export class LayerDirectories {
         await release();
       }
     }
+  }
+
+  /** @returns the directory that now has the layer's files */
+  async #detach(name: string): Promise<string> {
+    const folder = join(this.#work, `${name}${deletedPart}${randomBytes(4).toString('hex')}`);
+    await rm(this.#record(name), { force: true });
+    // ENOENT means that the layer was already deleted manually.
+    await rename(join(this.dir, name), folder).catch(ignoreCodes('ENOENT'));
+    return folder;
   }
 
   /** Locks and creates an empty work directory, deleting what a killed process left there. */

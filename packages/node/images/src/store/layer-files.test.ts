@@ -3,12 +3,13 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import fs from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { after, test } from 'node:test';
 import { silentLogger } from '@flotilla/base';
-import { feature, privileged, program, requires } from '@flotilla/testing';
+import { feature, mockBuiltin, privileged, program, requires } from '@flotilla/testing';
 import { digestOf } from '../digest.js';
 import { BlobUnpacker } from '../layers/blob-unpacker.js';
 import { type TarEntry, writeTar } from '../layers/tar-writer.js';
@@ -47,6 +48,34 @@ test('file modes in images do not depend on the umask', async (t) => {
     const modes = ['', 'a', 'a/b', 'a/b/c'].map((path) => statSync(join(store.layersDir, layers[0]!, path)).mode & 0o777);
     assert.deepEqual(modes, [0o755, 0o755, 0o755, 0o644]);
   }
+});
+
+const gcPolicy = {
+  imageGCHighThresholdPercent: 100,
+  imageGCLowThresholdPercent: 80,
+  imageMinimumGCAgeMs: 0,
+  imageMaximumGCAgeMs: 0,
+};
+
+test('garbage collection keeps a layer that has no record because it is still being added', async (t) => {
+  const store = await open('collected');
+  const { rename } = fs;
+  const kept: boolean[] = [];
+  mockBuiltin(t, fs, 'rename', async (from: string, to: string) => {
+    await rename(from, to);
+    if (dirname(to) !== store.layersDir) return;
+    await store.collect(gcPolicy);
+    kept.push(existsSync(to));
+  });
+  await add(store, [{ name: 'program', type: '0', data: 'content' }]);
+  assert.deepEqual(kept, [true]);
+});
+
+test('garbage collection deletes a layer that a killed process left without a record', async () => {
+  const store = await open('orphan');
+  await fs.mkdir(join(store.layersDir, 'unfinished'));
+  await store.collect(gcPolicy);
+  assert.deepEqual(await fs.readdir(store.layersDir), []);
 });
 
 test(
