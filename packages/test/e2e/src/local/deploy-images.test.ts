@@ -107,6 +107,11 @@ for (const { name, ...options } of engines) {
 
     test('a machine without the build keeps the running image', async () => {
       await sh(`docker rmi ${name}`);
+      const template = () => sh(`kubectl get deployment/${name} -o jsonpath={.spec.template}`);
+      const running = await template();
+      // After the rollback, the last-applied annotation still names the second build.
+      assert.match(await deploy(), /stays as it runs.*\n +update +deployment\/\w+ +annotations\n/);
+      assert.equal(await template(), running);
       assert.match(await deploy(), /Nothing to change/);
     });
 
