@@ -178,8 +178,9 @@ export class ImageIndex {
   async #deleteOrphans(): Promise<void> {
     const deleteFiles = await this.#locked(undefined, async () => {
       const needed = await this.#neededLayers();
-      const old = await this.layers.olderThan(this.#clock.wallMs() - orphanAgeMsMin);
-      return this.layers.detachLayers(old.filter((layer) => !needed.has(layer)));
+      const beforeMs = this.#clock.wallMs() - orphanAgeMsMin;
+      const orphans = (await this.layers.olderThan(beforeMs)).filter((layer) => !needed.has(layer));
+      return this.layers.detachLayers(orphans, beforeMs);
     });
     await deleteFiles();
   }

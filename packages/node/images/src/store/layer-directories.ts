@@ -82,14 +82,20 @@ export class LayerDirectories {
 
   /**
    * Renames layers out of the store, except those that a process is adding.
+   * @param beforeMs keeps the layers that were unpacked at this wall-clock time or later
    * @returns a function that deletes their files
    */
-  async detachLayers(names: Iterable<string>): Promise<() => Promise<void>> {
+  async detachLayers(names: Iterable<string>, beforeMs = Number.POSITIVE_INFINITY): Promise<() => Promise<void>> {
     const taken: string[] = [];
     for (const name of names) {
-      // Until `ensure` has written a layer's record, only its lock tells it from what a killed process left.
+      // A layer that is being added has no record yet. Only its lock distinguishes it from the leftover of a killed process.
       const release = await lockFile(join(this.#locks, name), { wait: false });
-      if (release !== undefined) taken.push(await this.#detach(name).finally(release));
+      if (release === undefined) continue;
+      try {
+        if (await this.#isOlderThan(name, beforeMs)) taken.push(await this.#detach(name));
+      } finally {
+        await release();
+      }
     }
     return async () => {
       for (const folder of taken) await rm(folder, { recursive: true, force: true });
@@ -99,8 +105,8 @@ export class LayerDirectories {
   /** Lists the layers unpacked before a wall-clock time, and those without a record. */
   async olderThan(timeMs: number): Promise<string[]> {
     const names = await readdir(this.dir);
-    const facts = await Promise.all(names.map((name) => stat(this.#record(name)).catch(ignoreCodes('ENOENT'))));
-    return names.filter((_, i) => (facts[i]?.mtimeMs ?? 0) < timeMs);
+    const isOlder = await Promise.all(names.map((name) => this.#isOlderThan(name, timeMs)));
+    return names.filter((_, i) => isOlder[i]);
   }
 
   /** Deletes the temporary directories that killed processes left. */
@@ -120,6 +126,11 @@ export class LayerDirectories {
         await release();
       }
     }
+  }
+
+  async #isOlderThan(name: string, timeMs: number): Promise<boolean> {
+    const record = await stat(this.#record(name)).catch(ignoreCodes('ENOENT'));
+    return (record?.mtimeMs ?? 0) < timeMs;
   }
 
   /** @returns the directory that now has the layer's files */

@@ -16,6 +16,7 @@ import { type TarEntry, writeTar } from '../layers/tar-writer.js';
 import { packLocalImage } from '../own/pack-local-image.js';
 import { realClock } from '../testing/real-clock.js';
 import { ImageStore } from './image-store.js';
+import { LayerDirectories } from './layer-directories.js';
 
 const dir = mkdtempSync(join(tmpdir(), 'flotilla-layers-'));
 after(() => rmSync(dir, { recursive: true }));
@@ -69,6 +70,14 @@ test('garbage collection keeps a layer that has no record because it is still be
   });
   await add(store, [{ name: 'program', type: '0', data: 'content' }]);
   assert.deepEqual(kept, [true]);
+});
+
+test('garbage collection keeps a layer that got its record after it was listed as a leftover', async (t) => {
+  const store = await open('listed');
+  await new LayerDirectories(dirname(store.layersDir)).ensure('finished', async () => ({ sizeBytes: 0 }));
+  t.mock.method(LayerDirectories.prototype, 'olderThan', async () => ['finished']);
+  await store.collect(gcPolicy);
+  assert.deepEqual(await fs.readdir(store.layersDir), ['finished']);
 });
 
 test('garbage collection deletes a layer that a killed process left without a record', async () => {
