@@ -120,7 +120,8 @@ test("connections survive proxy restarts, and --cleanup removes only the proxy's
     );
   }
   const saved = (await listed('flotilla-pods')).replace('chain held {', 'chain saved { }\nchain held {');
-  // The copy must be out of date. One that is saved and loaded before the proxy has finished that write counts as its own table.
+  // The proxy reads its table's handle after a full write, and takes a copy that is loaded before then for its own table.
+  // A later write shows that it has read the handle.
   api.process.send(['networkPolicies', 'default', policy('default/newer', { podSelector: {}, ingress: [{}] })]);
   await eventually('a newer policy is written', () => isThere(['default/newer']), resyncMs / 2);
   for (const first of ['delete table ip flotilla-pods', '']) {

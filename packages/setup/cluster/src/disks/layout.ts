@@ -36,7 +36,7 @@ const kubelet: Layout = {
     'logs ended-logs runtime runtimes cri.json devices.json resource-claims.json terminating.json',
     'volume-bases volume-copies volume-restores volume-sizes.json',
     'check-mount-options enforce-allocatable reserve-memory strict-validation verify-image-credentials',
-    // Release 0.7 has left this.
+    // A machine that was upgraded from release 0.7 may still have this file.
     'reserve-pod-memory',
   ),
   directories: [[/^volumes$/, { names: 'volumes', isCommon: true }]],
