@@ -72,3 +72,14 @@ export async function withLock<T>(path: string, signal: AbortSignal | undefined,
     await unlock();
   }
 }
+
+/** Runs `work` under a lock, or does nothing if the lock is held. */
+export async function withLockIfFree(path: string, work: () => Promise<void>): Promise<void> {
+  const unlock = await lockFile(path, { wait: false });
+  if (unlock === undefined) return;
+  try {
+    await work();
+  } finally {
+    await unlock();
+  }
+}

@@ -2,7 +2,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import { chmod, mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ignoreCodes } from '@flotilla/base';
-import { lockFile, withLock } from './file-lock.js';
+import { withLock, withLockIfFree } from './file-lock.js';
 import { readJson, writeJson } from './json-files.js';
 import { syncTree } from './sync-tree.js';
 
@@ -89,13 +89,9 @@ export class LayerDirectories {
     const taken: string[] = [];
     for (const name of names) {
       // A layer that is being added has no record yet. Only its lock distinguishes it from the leftover of a killed process.
-      const release = await lockFile(join(this.#locks, name), { wait: false });
-      if (release === undefined) continue;
-      try {
+      await withLockIfFree(join(this.#locks, name), async () => {
         if (await this.#isOlderThan(name, beforeMs)) taken.push(await this.#detach(name));
-      } finally {
-        await release();
-      }
+      });
     }
     return async () => {
       for (const folder of taken) await rm(folder, { recursive: true, force: true });
@@ -117,14 +113,11 @@ export class LayerDirectories {
         await rm(folder, { recursive: true, force: true });
         continue;
       }
-      const release = await lockFile(join(this.#locks, entry), { wait: false });
-      if (release === undefined) continue; // the directory is locked, so it is still in use
-      try {
+      // A directory whose lock is held is still in use.
+      await withLockIfFree(join(this.#locks, entry), async () => {
         await rm(folder, { recursive: true, force: true });
         if (entry.startsWith(scratchPart)) await rm(join(this.#locks, entry), { force: true });
-      } finally {
-        await release();
-      }
+      });
     }
   }
 
