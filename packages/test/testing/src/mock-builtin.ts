@@ -31,8 +31,11 @@ function undoStepsOf(t: TestContext): (() => void)[] {
 
   const steps: (() => void)[] = [];
   undoSteps.set(t, steps);
-  t.after(() => {
-    for (const undo of steps) undo();
-  });
+  const undoAll = () => {
+    for (const undo of steps.splice(0)) undo();
+  };
+  t.after(undoAll);
+  // node:test skips the remaining `after` hooks when one throws, but aborts the signal whenever a test ends.
+  t.signal.addEventListener('abort', undoAll, { once: true });
   return steps;
 }
