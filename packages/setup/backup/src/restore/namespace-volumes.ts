@@ -21,7 +21,7 @@ import { NoRoomError } from '../write-guard.js';
 import type { RestoreItem } from './live-objects.js';
 import { isKind, withNewIdentity } from './namespace-objects.js';
 import { assignNodes, errorsOfVolume, parseNodeMap, placedVolume, sourceAnnotation, withChanges } from './placement.js';
-import { isRetainedFor, namesItsVolume, obstacleTo } from './retained-volumes.js';
+import { isIncomplete, isRetainedFor, namesItsVolume, obstacleTo } from './retained-volumes.js';
 import { uploadVolume } from './upload-volume.js';
 import { releaseVolumeName, reserveVolumeName } from './volume-names.js';
 
@@ -135,9 +135,10 @@ function planFor(
   const isRetained = original !== undefined && isRetainedFor(original, saved);
 
   // The claim gets its retained volume if it already waits for that, if the backup has no data, or if its author chose the volume.
+  // The last does not hold for an incomplete volume, which is what the user wants to replace with this backup.
   if (isRetained && awaited === spec.volumeName) return 'retained';
   if (isRetained && existing === undefined && volume === undefined) return 'retained';
-  if (isRetained && existing === undefined && namesItsVolume(saved)) {
+  if (isRetained && existing === undefined && namesItsVolume(saved) && !isIncomplete(original)) {
     reporter.warn(
       `claim ${metadata.name} names volume ${spec.volumeName}, which still exists; for the backup's data instead, delete the claim and that PersistentVolume, and restore again`,
     );

@@ -1,7 +1,14 @@
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
-import { imageCatalogKey, type Persisted, type PersistentVolume, type PersistentVolumeClaim, StatusError } from '@flotilla/api';
+import {
+  backupAnnotations,
+  imageCatalogKey,
+  type Persisted,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  StatusError,
+} from '@flotilla/api';
 import { StateDir } from '@flotilla/cluster';
 import { type BackupOmission, endOfArchive, partHeader, sections } from '../archive/format.js';
 import { FakeClient, roomFor } from '../testing/fake-client.js';
@@ -364,6 +371,27 @@ test('a claim whose manifest names its volume keeps that name, so that the next 
     assert.ok(client.objects.has('PersistentVolume pv-db'));
     assert.ok(!client.kubeletRequests.some(({ path }) => path.includes('pv-db')), 'the directory is a new one');
   }
+});
+
+test("such a claim gets the backup's data if an earlier restore has left its retained volume incomplete", async (t) => {
+  for (const mark of [backupAnnotations.restoreChanges, backupAnnotations.restorePending]) {
+    const { client, restore, pathOf, volumeNameOf, warnings } = await setUp(t, {
+      claims: { db: 'a' },
+      objects: [claimWithVolumeName, retained()],
+    });
+    const incomplete = retained({}, { annotations: { [mark]: 'node a is not ready' } });
+    client.add(incomplete);
+    await restore();
+    assert.deepEqual([pathOf('db'), client.objects.get('PersistentVolume pv-db')], ['/on/a', incomplete]);
+    assert.match(warnings.join(), new RegExp(`change volumeName in its manifest from pv-db to ${volumeNameOf('db')}`));
+  }
+});
+
+test('such a claim keeps a retained volume that is only being moved', async (t) => {
+  const { client, restore, volumeNameOf } = await setUp(t, { claims: { db: 'a' }, objects: [claimWithVolumeName, retained()] });
+  client.add(retained({}, { annotations: { [backupAnnotations.restorePending]: '"flotilla retire a" is moving it.' } }));
+  await restore();
+  assert.equal(volumeNameOf('db'), 'pv-db');
 });
 
 test('if that name is taken, the restore says what to change in the manifest', async (t) => {

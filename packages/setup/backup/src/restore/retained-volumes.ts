@@ -1,6 +1,8 @@
 import {
+  backupAnnotations,
   hasReason,
   ignoreNotFound,
+  moveOf,
   type Persisted,
   type PersistentVolume,
   type PersistentVolumeClaim,
@@ -36,6 +38,13 @@ export function isRetainedFor(volume: Volume, { metadata }: Claim): boolean {
     claimRef?.name === metadata.name &&
     historyOf(volume).includes(metadata.uid)
   );
+}
+
+/** Whether an earlier restore has left out some of the volume's data, or has yet to deliver it. */
+export function isIncomplete(volume: Volume): boolean {
+  const { annotations = {} } = volume.metadata;
+  const awaitsData = backupAnnotations.restorePending in annotations && moveOf(volume) === undefined;
+  return awaitsData || backupAnnotations.restoreChanges in annotations;
 }
 
 /** Why a restored claim cannot get the volume that it names, if it cannot. */
