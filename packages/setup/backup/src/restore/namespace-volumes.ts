@@ -134,11 +134,14 @@ function planFor(
   const original = present.find((candidate) => candidate.metadata.name === spec.volumeName);
   const isRetained = original !== undefined && isRetainedFor(original, saved);
 
+  // The user restores this backup to get the data that the retained volume lacks, so the claim must not get that volume back.
+  const replacesRetained = isRetained && volume !== undefined && isIncomplete(original);
+  const mayGetRetained = isRetained && !replacesRetained;
+
   // The claim gets its retained volume if it already waits for that, if the backup has no data, or if its author chose the volume.
-  // The last does not hold for an incomplete volume, which is what the user wants to replace with this backup.
-  if (isRetained && awaited === spec.volumeName) return 'retained';
-  if (isRetained && existing === undefined && volume === undefined) return 'retained';
-  if (isRetained && existing === undefined && namesItsVolume(saved) && !isIncomplete(original)) {
+  if (mayGetRetained && awaited === spec.volumeName) return 'retained';
+  if (mayGetRetained && existing === undefined && volume === undefined) return 'retained';
+  if (mayGetRetained && existing === undefined && namesItsVolume(saved)) {
     reporter.warn(
       `claim ${metadata.name} names volume ${spec.volumeName}, which still exists; for the backup's data instead, delete the claim and that PersistentVolume, and restore again`,
     );
@@ -169,10 +172,10 @@ function planFor(
   if (ofEarlierAttempt !== undefined) return { volume, name: ofEarlierAttempt.metadata.name, directory: undefined };
 
   const directory = reserveVolumeName(state, digest, volume);
-  if (isRetained)
-    reporter.warn(
-      `claim ${metadata.name} gets the backup's data; its retained volume ${volume.name} may have newer data, and stays`,
-    );
+  if (isRetained) {
+    const condition = replacesRetained ? 'is incomplete, but may have newer data' : 'may have newer data';
+    reporter.warn(`claim ${metadata.name} gets the backup's data; its retained volume ${volume.name} ${condition}, and stays`);
+  }
   if (!namesItsVolume(saved)) return { volume, name: directory, directory };
 
   // Nodes find the directory of a standard volume by the volume's name.

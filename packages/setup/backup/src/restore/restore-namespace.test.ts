@@ -387,7 +387,33 @@ test("such a claim gets the backup's data if an earlier restore has left its ret
   }
 });
 
-test('such a claim keeps a retained volume that is only being moved', async (t) => {
+test('a claim that waits for an incomplete volume is not bound to it, and gets the data once it is deleted', async (t) => {
+  const { client, restore, pathOf, warnings } = await setUp(t, {
+    claims: { db: 'a' },
+    objects: [claimWithVolumeName, retained()],
+  });
+  const waiting = claim('db', 'Pending');
+  client.add(retained({}, { annotations: { [backupAnnotations.restoreChanges]: 'node a is not ready' } }));
+  client.add({ ...waiting, metadata: { ...waiting.metadata, uid: 'new-db' } });
+  await restore();
+  assert.equal(claimRefOf(client)?.uid, 'old-db');
+  assert.match(warnings.join(), /claim db exists .* delete it first/);
+
+  client.objects.delete('PersistentVolumeClaim db');
+  await restore();
+  assert.equal(pathOf('db'), '/on/a');
+});
+
+test('a claim without data in the backup gets its retained volume even if that is incomplete', async (t) => {
+  const { client, restore } = await setUp(t, { objects: [claimWithVolumeName, retained()] });
+  const waiting = claim('db', 'Pending');
+  client.add(retained({}, { annotations: { [backupAnnotations.restoreChanges]: 'a file is missing' } }));
+  client.add({ ...waiting, metadata: { ...waiting.metadata, uid: 'new-db' } });
+  await restore();
+  assert.equal(claimRefOf(client)?.uid, 'new-db');
+});
+
+test('a claim whose manifest names its volume keeps a retained volume that is only being moved', async (t) => {
   const { client, restore, volumeNameOf } = await setUp(t, { claims: { db: 'a' }, objects: [claimWithVolumeName, retained()] });
   client.add(retained({}, { annotations: { [backupAnnotations.restorePending]: '"flotilla retire a" is moving it.' } }));
   await restore();

@@ -40,7 +40,7 @@ export function isRetainedFor(volume: Volume, { metadata }: Claim): boolean {
   );
 }
 
-/** Whether an earlier restore has left out some of the volume's data, or has yet to deliver it. */
+/** Whether a restore has yet to deliver the volume's data, or a restore or a move has left out or changed even one file. */
 export function isIncomplete(volume: Volume): boolean {
   const { annotations = {} } = volume.metadata;
   const awaitsData = backupAnnotations.restorePending in annotations && moveOf(volume) === undefined;
