@@ -134,14 +134,19 @@ function planFor(
   const original = present.find((candidate) => candidate.metadata.name === spec.volumeName);
   const isRetained = original !== undefined && isRetainedFor(original, saved);
 
-  // The user restores this backup to get the data that the retained volume lacks, so the claim must not get that volume back.
+  // Restoring a backup is the documented repair of an incomplete volume, so the claim must not get that volume back instead.
   const replacesRetained = isRetained && volume !== undefined && isIncomplete(original);
-  const mayGetRetained = isRetained && !replacesRetained;
+  if (replacesRetained && awaited === spec.volumeName) {
+    reporter.warn(
+      `claim ${metadata.name} waits for volume ${awaited}, which is incomplete; for the backup's data, delete the claim and its workload, or to keep that volume, see "flotilla why"; then restore again`,
+    );
+    return undefined;
+  }
 
   // The claim gets its retained volume if it already waits for that, if the backup has no data, or if its author chose the volume.
-  if (mayGetRetained && awaited === spec.volumeName) return 'retained';
-  if (mayGetRetained && existing === undefined && volume === undefined) return 'retained';
-  if (mayGetRetained && existing === undefined && namesItsVolume(saved)) {
+  if (isRetained && awaited === spec.volumeName) return 'retained';
+  if (isRetained && existing === undefined && volume === undefined) return 'retained';
+  if (isRetained && !replacesRetained && existing === undefined && namesItsVolume(saved)) {
     reporter.warn(
       `claim ${metadata.name} names volume ${spec.volumeName}, which still exists; for the backup's data instead, delete the claim and that PersistentVolume, and restore again`,
     );

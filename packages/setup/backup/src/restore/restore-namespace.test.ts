@@ -397,7 +397,7 @@ test('a claim that waits for an incomplete volume is not bound to it, and gets t
   client.add({ ...waiting, metadata: { ...waiting.metadata, uid: 'new-db' } });
   await restore();
   assert.equal(claimRefOf(client)?.uid, 'old-db');
-  assert.match(warnings.join(), /claim db exists .* delete it first/);
+  assert.match(warnings.join(), /waits for volume pv-db, which is incomplete; .* delete the claim/);
 
   client.objects.delete('PersistentVolumeClaim db');
   await restore();
