@@ -5,7 +5,7 @@ import { ImageError } from '../image-error.js';
 const busyExitCode = 75;
 
 /** Releases a lock. Resolves once it is free. */
-export type Unlock = () => Promise<void>;
+type Unlock = () => Promise<void>;
 
 /**
  * Takes an exclusive lock, across processes and within this one. A flock(1) child holds it while
@@ -14,9 +14,9 @@ export type Unlock = () => Promise<void>;
  * @returns undefined if `wait` is false and the lock is held
  * @throws the signal's reason if it aborts first
  */
-export async function lockFile(path: string, options: { wait: false }): Promise<Unlock | undefined>;
-export async function lockFile(path: string, options?: { signal?: AbortSignal | undefined }): Promise<Unlock>;
-export async function lockFile(
+async function lockFile(path: string, options: { wait: false }): Promise<Unlock | undefined>;
+async function lockFile(path: string, options?: { signal?: AbortSignal | undefined }): Promise<Unlock>;
+async function lockFile(
   path: string,
   { wait = true, signal }: { wait?: boolean; signal?: AbortSignal | undefined } = {},
 ): Promise<Unlock | undefined> {
