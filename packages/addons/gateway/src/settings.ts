@@ -1,5 +1,4 @@
-import { type ConfigMap, gatewaySharing, type Namespace, type Persisted, resourceTypes } from '@flotilla/api';
-import { gatewaySettings } from '@flotilla/api/internal/gateway-settings.js';
+import { type ConfigMap, gatewaySettings, gatewaySharing, type Namespace, type Persisted, resourceTypes } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import type { Informer, InformerFactory } from '@flotilla/client';
 import { SourceRanges } from './access/source-ranges.js';

@@ -1,5 +1,5 @@
 import type { Node, Pod } from '@flotilla/api';
-import { internalAddresses } from '@flotilla/api/internal/nodes.js';
+import { internalAddresses } from '@flotilla/api';
 import type { Cancel, Clock, Logger } from '@flotilla/base';
 import { Agent, requestWith } from '@flotilla/http';
 import type { ReloadingTls, TlsMaterial } from '@flotilla/process';

@@ -4,7 +4,6 @@ import { analysers } from './analysers.js';
 import { type ReportOutput, renderReport } from './render.js';
 import { diagnose } from './report.js';
 
-export * from './compat.js';
 export type { Finding, Fix, ObjectRef } from './finding.js';
 export { type HostProblems, withHostProblems } from './host-problems.js';
 export { type BackupSchedule, backupScheduleOf } from './infrastructure/backup.js';
@@ -30,3 +29,4 @@ export const explainedKinds: readonly string[] = analysers.map(({ type }) => typ
 export async function why(client: ApiClient, type: ResourceNames, object: Persisted<KubernetesObject>): Promise<ReportOutput> {
   return renderReport(await diagnose(client, type, object, { placement: 'unschedulable' }));
 }
+export { correctedMemoryLimit } from './pods/memory-unit.js';

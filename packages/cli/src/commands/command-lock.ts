@@ -1,5 +1,4 @@
-import { StateDir } from '@flotilla/cluster';
-import { lockWaitMs, takeLock } from '@flotilla/cluster/internal/process-lock.js';
+import { lockWaitMs, StateDir, takeLock } from '@flotilla/cluster';
 import { commandClasses, type LockFlags } from './repetition.js';
 
 const changesNothingHere = ({ dryRun, filename }: LockFlags) => dryRun === true || filename !== undefined;

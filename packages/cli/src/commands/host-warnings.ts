@@ -7,12 +7,12 @@ import {
   hasAdminKubeconfig,
   kubeconfigNames,
   manifestErrors,
+  missingDisks,
   needsRenewal,
   readCertificates,
   type SavedCluster,
   type StateDir,
 } from '@flotilla/cluster';
-import { missingDisks } from '@flotilla/cluster/internal/disks.js';
 import { keyWarnings, unfinishedOperations } from '@flotilla/machine';
 import { parseCertificate } from '@flotilla/system';
 import { diskWarnings, type Warning } from '@flotilla/why';

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import type { FileSelection } from '@flotilla/cluster/internal/apply.js';
+import type { FileSelection } from '@flotilla/cluster';
 import { type Command, Option } from 'commander';
 import { addKubeconfigFlag, type KubeconfigFlags } from './kubeconfig-flag.js';
 

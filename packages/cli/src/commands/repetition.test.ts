@@ -8,8 +8,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { checkoutRoot, flotillaCommand } from '@flotilla/cluster';
-import { takeLock } from '@flotilla/cluster/internal/process-lock.js';
+import { checkoutRoot, flotillaCommand, takeLock } from '@flotilla/cluster';
 import { subcommands } from './index.js';
 import { commandClasses } from './repetition.js';
 

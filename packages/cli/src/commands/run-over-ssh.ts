@@ -1,5 +1,4 @@
-import { withRemoteCluster } from '@flotilla/machine';
-import { chooseControlPlane } from '@flotilla/machine/internal/change-machines.js';
+import { chooseControlPlane, withRemoteCluster } from '@flotilla/machine';
 import { exitOnSignals } from './backup/signals.js';
 import type { DryRunFlags } from './operation-flags.js';
 

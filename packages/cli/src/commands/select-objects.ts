@@ -1,7 +1,6 @@
 import type { ResourceNames } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
-import { resourceMapper } from '@flotilla/cluster';
-import { readManifestFiles, targetOf } from '@flotilla/cluster/internal/apply.js';
+import { readManifestFiles, resourceMapper, targetOf } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import type { Command } from 'commander';
 import { resourceFinder } from '../resources.js';

@@ -10,8 +10,8 @@ import {
   hasCloudController,
   integerFlag,
   listFlag,
+  parseDurationFlag,
 } from '@flotilla/process';
-import { parseDurationFlag } from '@flotilla/process/internal/flags.js';
 import { HostSet } from './controllers/certificates/host-set.js';
 import { defaultGraceMs, earlyHandlingGraceMsMax } from './controllers/node-lifecycle/settings.js';
 import { addNodeEvictionFlags, type NodeEvictionFlags, nodeEvictionOf } from './node-eviction-flags.js';

@@ -2,7 +2,7 @@ import { connect as connectTcp } from 'node:net';
 import { connect as connectTls, createSecureContext, type SecureContext } from 'node:tls';
 import { type Cancel, type Clock, errorMessage, hasCode, type Logger } from '@flotilla/base';
 import { Client, requestWith } from '@flotilla/http';
-import { socketLookup } from '@flotilla/system/internal/lookup-host.js';
+import { socketLookup } from '@flotilla/system';
 import type { Backend, CheckResult, Transition } from './backend.js';
 import { checkBodyBytesMax, startupChecks, transitionSpeedup } from './limits.js';
 

@@ -4,7 +4,6 @@ export { Cache } from './cache/cache.js';
 export type { NodeInfo } from './cache/node-info.js';
 export { type PodInfo, podInfo } from './cache/pod-info.js';
 export { type Snapshot, withNode } from './cache/snapshot.js';
-export * from './compat.js';
 export { defaultSelector } from './default-selector.js';
 export { ClusterDevices } from './devices/cluster-devices.js';
 export type { ClusterEvent } from './framework/cluster-event.js';

@@ -1,8 +1,7 @@
 export { isIpv4, isIpv6 } from '@flotilla/base';
+export { handOverFields } from './apply/hand-over.js';
 export {
   type ApplyResult,
-  /** @deprecated Use `ApplyResult`. */
-  type ApplyResult as Applied,
   type ApplySchema,
   applyConfig,
   applySchemaOf,
@@ -33,6 +32,14 @@ export {
   tableRowOf,
 } from './columns/table.js';
 export { type AcmeReason, acmeAnnotations, acmeNames } from './conventions/acme-protocol.js';
+export {
+  ingressTlsSecrets,
+  listenerTlsSecrets,
+  optsOutOfAcme,
+  servedIngresses,
+  type TlsListener,
+  type TlsSecret,
+} from './conventions/acme-selection.js';
 export { alertAnnotations, alertNames } from './conventions/alerts.js';
 export { backupChecksOf } from './conventions/backup-checks.js';
 export {
@@ -58,6 +65,7 @@ export {
 } from './conventions/disk-room.js';
 export { expectedMembersAnnotation, expectedMembersOf } from './conventions/expected-members.js';
 export { gatewayIdentity } from './conventions/gateway-identity.js';
+export { gatewaySettings, rejectedVersionSuffix } from './conventions/gateway-settings.js';
 export { gatewaySharing, listsNamespace } from './conventions/gateway-sharing.js';
 export {
   digestNameOf,
@@ -79,6 +87,22 @@ export {
 } from './conventions/image-catalog.js';
 export { type LegacySwitchName, legacySwitches } from './conventions/legacy-switches.js';
 export {
+  avoidanceReport,
+  foundNoRoom,
+  fullNodesAnnotation,
+  fullNodesOf,
+  isLost,
+  isSubstitute,
+  lostCondition,
+  lostConditionOf,
+  measuredMemoryAnnotation,
+  measuredMemoryOf,
+  noMemoryReason,
+  silentNodes,
+  substituteAnnotation,
+  substitutedUid,
+} from './conventions/lost-nodes.js';
+export {
   isMachineId,
   machineId,
   machineIdAnnotation,
@@ -98,6 +122,7 @@ export {
   unreachedNodes,
   unreachedNodesText,
 } from './conventions/node-probes.js';
+export { controlPlaneLabel, internalAddresses, internalIps, isControlPlane, nodeLeaseNamespace } from './conventions/nodes.js';
 export {
   jsonAnnotation,
   moveOf,
@@ -108,7 +133,9 @@ export {
   type VolumeMove,
 } from './conventions/operations.js';
 export { networkPods, proxyIdentity } from './conventions/proxy-identity.js';
+export { rootCaConfigMapName } from './conventions/root-ca.js';
 export { currentCertificateAnnotation, reservedNameReason } from './conventions/serving-request.js';
+export { type SettingsReport, settingsAnnotations, settingsReportOf } from './conventions/settings.js';
 export { storeLearnersAnnotation, storeLearnersOf } from './conventions/store-learners.js';
 export { type WireguardEntry, WireguardTopology, wireguardAnnotation } from './conventions/wireguard.js';
 export { type CustomDefinitionParts, customDefinition, type RuleCheck, schemaOf } from './custom/custom-definition.js';
@@ -154,18 +181,12 @@ export {
   jsonText,
   parseJson,
   reviveInteger,
-  /** @deprecated Use `reviveInteger`. */
-  reviveInteger as reviveWhole,
   toJsonInteger,
-  /** @deprecated Use `toJsonInteger`. */
-  toJsonInteger as wholeNumber,
 } from './exact-json.js';
 export type * from './generated/types.js';
 export {
   cloneJson,
   equalIgnoringEmptyLists,
-  /** @deprecated Use `equalIgnoringEmptyLists`. */
-  equalIgnoringEmptyLists as equalButEmptyLists,
   equalJson,
   isNumber,
   isRecord,
@@ -173,12 +194,8 @@ export {
   type Mutable,
   readJson,
   setOwnProperty,
-  /** @deprecated Use `setOwnProperty`. */
-  setOwnProperty as setMember,
   withoutNulls,
   withSortedKeys,
-  /** @deprecated Use `withSortedKeys`. */
-  withSortedKeys as sortedMembers,
 } from './json.js';
 export { approvalOf, isProtectedGroup } from './kinds/apiextensions/crd-approval.js';
 export { customResourceCleanupFinalizer } from './kinds/apiextensions/custom-resource-definition.js';
@@ -227,13 +244,13 @@ export {
   groupResourceText,
   groupVersionKindText,
   type KubernetesObject,
-  type ObjectList,
   type Persisted,
   type PersistedMeta,
   parseApiVersion,
 } from './objects.js';
 export { applyPatch, applyPatchType, type PatchType, patchTypes } from './patch/apply-patch.js';
 export { jsonMergePatch } from './patch/json-merge-patch.js';
+export { threeWayPatch } from './patch/three-way-patch.js';
 export { podSecurityViolations, violationDetails, violationReasons } from './pod-security/evaluate.js';
 export type { PodParts } from './pod-security/fields.js';
 export {
@@ -266,8 +283,6 @@ export {
 export {
   hasRestartAllRule,
   mayRestart,
-  /** @deprecated Use `mayRestart`. */
-  mayRestart as mayRunAgain,
   restartAction,
 } from './pods/restart-rules.js';
 export { chargeQuotas, type QuotaRequest } from './quota/charge.js';
@@ -297,14 +312,10 @@ export { hardEffects, tolerates, untoleratedTaint } from './selectors/toleration
 export {
   type DecodedObject,
   type DecodeErrorMapper,
-  /** @deprecated Use `DecodeErrorMapper`. */
-  type DecodeErrorMapper as Refuse,
   type DecodeOptions,
   decodeObject,
   type FieldValidation,
   undecodableObjectError,
-  /** @deprecated Use `undecodableObjectError`. */
-  undecodableObjectError as cannotBeHandled,
 } from './strategy/decode-object.js';
 export {
   applyDefaults,

@@ -1,4 +1,4 @@
-import type { ListMeta, ObjectMeta } from './generated/types.js';
+import type { ObjectMeta } from './generated/types.js';
 
 /** The fields common to all stored objects. Kinds such as Pod and Deployment add their own. */
 export interface KubernetesObject {
@@ -15,13 +15,6 @@ export interface PersistedMeta extends ObjectMeta {
   readonly uid: string;
   readonly resourceVersion: string;
   readonly creationTimestamp: string;
-}
-
-export interface ObjectList<T extends KubernetesObject = KubernetesObject> {
-  readonly apiVersion: string;
-  readonly kind: string;
-  readonly metadata: ListMeta;
-  readonly items: readonly T[];
 }
 
 export interface GroupVersion {

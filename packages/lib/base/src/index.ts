@@ -1,6 +1,8 @@
+export { ascending } from './ascending.js';
 export { AssertionError, assert, defined, unreachable } from './assert.js';
 export { type BackoffLimits, backoffMs } from './backoff.js';
 export { BoundedQueue } from './bounded-queue.js';
+export { binarySizeText, dockerSizeText, etcdSizeText, mebibytesQuantity, mebibytesText, sizeQuantity } from './byte-sizes.js';
 export {
   type AbortSignalLike,
   type Cancel,
@@ -11,7 +13,6 @@ export {
 } from './clock.js';
 export { ClockSteps, onClockStep } from './clock-steps.js';
 export { compareText } from './compare-text.js';
-export * from './compat.js';
 export { ConfigError } from './config-error.js';
 export { DeadlineError, ProgressDeadline, withDeadline, within } from './deadline.js';
 export { errorMessage } from './error-message.js';

@@ -1,5 +1,5 @@
 import { equalJson, isRecord } from '@flotilla/api';
-import { ascending } from '@flotilla/base/internal/ascending.js';
+import { ascending } from '@flotilla/base';
 import { objectAsMap } from './json-values.js';
 import { ListBuckets } from './list-buckets.js';
 import { escapedName } from './schema-types.js';

@@ -1,5 +1,4 @@
 export { LazyObject, ValueList } from './collections.js';
-export * from './compat.js';
 export { CelCostError, CostBudget, matchConditionsCostBudget, runtimeCostBudget } from './cost.js';
 export { compileDeviceSelector, selectsDevice } from './device-selector.js';
 export { applyConfigurationType, type Environment, jsonPatchType, mutationEnvironment } from './environment.js';

@@ -4,7 +4,6 @@ export { type AccessTtls, DelegatedAccess } from './access/delegated-access.js';
 export { nonResourceAccess, openNonResourceAccess } from './access/page-access.js';
 export { ApiClient, type ApiClientOptions } from './api-client.js';
 export { checkReady } from './check-ready.js';
-export * from './compat.js';
 export { isGatewayService, watchGatewayIpv6 } from './conventions/gateway-services.js';
 export { readImageCatalog, updateImageCatalog } from './conventions/image-catalog.js';
 export { addonSliceLabel, afterLeavingService } from './conventions/leave-service.js';

@@ -1,5 +1,4 @@
 export { hardEffects, matchesRequiredNodes, matchesTerm, podIsTerminal, tolerates, untoleratedTaint } from '@flotilla/api';
-export * from './compat.js';
 export { type ConditionLike, microTimestamp, timestamp, withCondition, withoutZeroes } from './condition.js';
 export { type ControllerOptions, done, isNamespaceTerminating, type ReconcileResult, runController } from './controller.js';
 export { ControllerBuilder, combineRunnables, type Runnable } from './controller-builder.js';

@@ -1,4 +1,4 @@
-import { ascending } from '@flotilla/base/internal/ascending.js';
+import { ascending } from '@flotilla/base';
 import { compareBytes, keySpan } from './bytes.js';
 import type { Compare } from './model.js';
 import type { ReadView } from './read-view.js';

@@ -7,7 +7,6 @@ export {
   type SigningPolicy,
   uidOf,
 } from './authority.js';
-export * from './compat.js';
 export { createSigningRequest, type SigningRequestWithKey } from './generate-signing-request.js';
 export { type Pkcs10, parsePkcs10 } from './pkcs10.js';
 export { renewalInfoId } from './renewal-info-id.js';

@@ -1,6 +1,6 @@
 export { ConfigError } from '@flotilla/base';
 export { type FeatureGates, isFeatureGate, isGateEnabled, parseFeatureGates } from '@flotilla/feature-gates';
-export * from './compat.js';
+export { checkDaemon } from './check-daemon.js';
 export {
   type Daemon,
   type DaemonContext,
@@ -29,6 +29,7 @@ export {
   hasCloudController,
   integerFlag,
   listFlag,
+  parseDurationFlag,
   parseInteger,
   requiredFlag,
 } from './flags/flags.js';
@@ -48,7 +49,6 @@ export { restClientMetrics } from './metrics/rest-client-metrics.js';
 export { workQueueMetrics } from './metrics/work-queue-metrics.js';
 export { enterSandbox, type SandboxPlan, sandboxEnvironment } from './native/enter-sandbox.js';
 export { type Koffi, loadKoffi } from './native/load-koffi.js';
-export { machineCode } from './native/machine-code.js';
 export { feedWatchdog, notifyReady } from './native/notify-ready.js';
 export { type ReloadingFile, reloadingConfig, reloadingFile } from './reloading/reloading-file.js';
 export { type FileWatch, filePollIntervalMs, watchFiles } from './reloading/watch-files.js';

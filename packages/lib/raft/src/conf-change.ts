@@ -1,4 +1,4 @@
-import { ascending } from '@flotilla/base/internal/ascending.js';
+import { ascending } from '@flotilla/base';
 import type { ConfState, NodeId } from './types.js';
 
 export interface ConfChangeStep {

@@ -39,3 +39,4 @@ export {
 } from './native/frames.js';
 export { type NativeOptions, openNative } from './native/native-store.js';
 export { type ReserveShare, requestedReserve, usingReserve } from './quota-reserve.js';
+export { readRange } from './read-range.js';

@@ -2,13 +2,16 @@ export { writeFileAtomic } from './atomic-write.js';
 export { ByteReader } from './byte-reader.js';
 export { prepareParentCgroup, unitPodsCgroup } from './cgroup-leaf.js';
 export { checkoutRoot } from './checkout-root.js';
-export * from './compat.js';
 export { connectTcp, connectTimeoutError, connectToHost } from './connect-tcp.js';
 export { isNoFlowDeleted } from './conntrack.js';
 export { isDiskFull } from './disk-full.js';
+export { hostCommandLimit } from './host-command.js';
+export { respondsOk } from './http-probe.js';
 export { ignoreWithoutIpv6, interfacesWith, ipv6Problem, stableIpv6Addresses } from './ipv6.js';
 export { enableIpv6Forwarding } from './ipv6-forwarding.js';
 export { isWritable } from './is-writable.js';
+export { lookupHost, socketLookup } from './lookup-host.js';
+export { mountsName, refuseMissingVolumesDisk, unmounted, unmountedProblem } from './mount-record.js';
 export {
   addAddress,
   announceAddress,
@@ -30,7 +33,19 @@ export {
   vxlan,
 } from './network-settings.js';
 export { type NetworkInfo, primaryAddress, readNetworkInfo } from './own-address.js';
+export {
+  danglingLinkProblem,
+  isLink,
+  isOnOwnDisk,
+  isOwnVolume,
+  isWithin,
+  mountPoints,
+  receiptOf,
+  refuseDanglingLink,
+  scratchName,
+} from './own-disk.js';
 export { parseCertificate } from './parse-certificate.js';
+export { podLinkMac } from './pod-link.js';
 export { type PodPath, readPodMtu } from './pod-mtu.js';
 export { type ListenRequest, type ListenResponse, type PortProtocol, portKey } from './port-publishing-protocol.js';
 export {
@@ -52,5 +67,7 @@ export { abortSocket, relaySockets, type SocketRelay } from './socket-relay.js';
 export { syncPaths } from './sync-paths.js';
 export { trustedCas } from './system-cas.js';
 export { hasSystemd, isShuttingDown } from './systemd-state.js';
+export { TableStamp } from './table-stamp.js';
 export { trackSockets } from './track-sockets.js';
-export { hasWireguardDevice, isPublicAddress, readWireguardMtu, wireguard } from './wireguard.js';
+export { hasWireguardDevice, isPublicAddress, wireguard } from './wireguard.js';
+export { withTemporary } from './with-temporary.js';

@@ -1,8 +1,5 @@
-import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { BlockList } from 'node:net';
-import { promisify } from 'node:util';
-import { hostCommandLimit } from './host-command.js';
 
 /** The WireGuard tunnel between nodes. */
 export const wireguard = {
@@ -17,13 +14,6 @@ export const wireguard = {
 export function hasWireguardDevice(): boolean {
   // Unlike /sys, this directory always shows the caller's network namespace.
   return existsSync(`/proc/sys/net/ipv4/conf/${wireguard.device}`);
-}
-
-/** @returns undefined if this host has no tunnel */
-export async function readWireguardMtu(): Promise<number | undefined> {
-  if (!hasWireguardDevice()) return undefined;
-  const { stdout } = await promisify(execFile)('ip', ['-j', 'link', 'show', 'dev', wireguard.device], hostCommandLimit);
-  return JSON.parse(stdout)[0].mtu;
 }
 
 /** Whether an IPv4 address is outside the private, carrier-grade NAT, loopback and link-local ranges. */

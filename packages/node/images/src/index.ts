@@ -1,6 +1,5 @@
 export { type BlobImage, listImageBlobs, manifestMediaType, openBlobImage, readDocumentBlob } from './blobs/blob-image.js';
 export { BlobStore } from './blobs/blob-store.js';
-export * from './compat.js';
 export type { Credentials } from './credentials/credentials.js';
 export { dockerCredentials } from './credentials/docker-config.js';
 export { credentialsFor, matchesImage } from './credentials/keyring.js';

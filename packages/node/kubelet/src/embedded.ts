@@ -21,8 +21,6 @@ export interface EmbeddedKubeletOptions {
   readonly disk: HollowDisk;
   /** `KubeletConfiguration` fields. */
   readonly configuration?: Readonly<Record<string, unknown>>;
-  /** @deprecated The memory reservation is fixed. Set `kubeReserved` in `configuration`. */
-  readonly reservesPerPod?: boolean;
   /** Aborts when the machine is about to shut down. */
   readonly hostShutdown?: AbortSignal;
 }
@@ -31,7 +29,6 @@ export interface EmbeddedKubeletOptions {
 export function runEmbeddedKubelet(client: ApiClient, options: EmbeddedKubeletOptions, signal: AbortSignal): Promise<void> {
   const { name, address, rootDir, runtime, disk, configuration } = options;
   const { clock, random, log } = client;
-  if (options.reservesPerPod) log.warn({}, 'reservesPerPod has no effect; set kubeReserved to reserve more memory');
   const node = { name, address, folder: rootDir, tls: { cert: '-', key: '-' } };
   const config = { ...hollowConfig(node, { enableServer: false, ...configuration }), resolvConf: '' };
   return new Kubelet(config, {

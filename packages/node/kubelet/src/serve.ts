@@ -1,5 +1,5 @@
 import { reloadingTls, tlsPolicy } from '@flotilla/process';
-import type { FileSystemFacts } from '@flotilla/runtimes/internal/volumes.js';
+import type { FileSystemFacts } from '@flotilla/runtimes';
 import type { BackupHolds } from './backup/backup-holds.js';
 import type { KubeletConfig } from './config.js';
 import type { LoadedImages } from './images/loaded-images.js';

@@ -2,7 +2,7 @@ import { get } from 'node:http';
 import type { EndpointSlice, Persisted } from '@flotilla/api';
 import { type Clock, Wakeup } from '@flotilla/base';
 import type { Informer } from '@flotilla/client';
-import { respondsOk } from '@flotilla/system/internal/http-probe.js';
+import { respondsOk } from '@flotilla/system';
 import { localAddonProbe } from './limits.js';
 
 type Slice = Persisted<EndpointSlice>;

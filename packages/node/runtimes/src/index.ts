@@ -21,3 +21,13 @@ export { RuntimeConfigError, RuntimeError, StopDeadline } from './runtime.js';
 export { runtimeDir } from './runtime-dir.js';
 export { stopAllContainers } from './stop-all.js';
 export { mountNfs } from './volume-access/mount-nfs.js';
+export {
+  applyFsGroup,
+  type FileFacts,
+  type FileSystemFacts,
+  nfsSource,
+  pinSubPath,
+  runBounded,
+  VolumeNotResponding,
+  volumeAccess,
+} from './volumes.js';

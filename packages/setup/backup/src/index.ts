@@ -1,7 +1,6 @@
 export { withControlPlane } from './access/control-plane.js';
 export { type BackupOutline, type Contents, errorsOf, isPartial } from './archive/format.js';
 export { readArchive, readOutline } from './archive/read-archive.js';
-export * from './compat.js';
 export { createBackup } from './create/create-backup.js';
 export { recordManualBackup } from './create/record-backup.js';
 export { decrypted, encryptionFor } from './locations/age.js';
@@ -26,6 +25,8 @@ export { restoreNamespace } from './restore/restore-namespace.js';
 export { restoreVolumes } from './restore/restore-volumes.js';
 export { recordBeforeRestore, reviewRestoredStore } from './restore/snapshot-access.js';
 export { pressureWarning } from './room/transit.js';
+export { backUpNow } from './schedule/back-up-now.js';
 export { checkSchedules, reportChecks } from './schedule/check-schedules.js';
 export { runSchedules } from './schedule/run-schedules.js';
-export { removeSchedule, setSchedule } from './schedule/set-schedule.js';
+export { type AppliedSchedule, applySchedule, removeSchedule, setSchedule } from './schedule/set-schedule.js';
+export { openForBackups } from './schedule/used-repositories.js';

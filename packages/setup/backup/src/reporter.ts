@@ -1,4 +1,4 @@
-import { binarySizeText } from '@flotilla/base/internal/byte-sizes.js';
+import { binarySizeText } from '@flotilla/base';
 
 /** Receives the messages of a long operation. */
 export interface Reporter {

@@ -1,12 +1,18 @@
 export { shellQuote } from '@flotilla/base';
-export { applyAddons, applyAddonsWithRetry, createOrReplace, upgradedKinds } from './addons/addons.js';
+export { applyAddons, applyAddonsWithRetry, createOrReplace, retryLostRaces, upgradedKinds } from './addons/addons.js';
 export { applyObject, checkAppliedName } from './addons/manifests.js';
-export { parseManifests, readManifests } from './addons/read-manifests.js';
+export { ComposeFileError, parseManifests, readManifests } from './addons/read-manifests.js';
 export { alertsFile } from './alerts-file.js';
+export { applyTarget } from './apply/apply-target.js';
+export { lastAppliedAnnotation } from './apply/last-applied.js';
+export { type FileSelection, type Manifest, manifestFiles, readManifestFiles } from './apply/manifest-files.js';
+export { type Target, targetOf } from './apply/target.js';
 export { backupFiles } from './backup-files.js';
 export { checkoutRoot, cliCommandName, defaultStateDir, flotillaCommand } from './checkout.js';
 export { openCluster } from './cluster-client.js';
-export * from './compat.js';
+export { keptName } from './disks/layout.js';
+export { missingDisks, recordMounts, refuseMissingDisks } from './disks/missing-disks.js';
+export { type StateEntry, scratchDirectory, surveyState, volumesDisk } from './disks/survey.js';
 export { manifestErrors } from './manifests/manifest-errors.js';
 export { manifestBytesMax, manifestPaths, manifestsDirectory } from './manifests/manifest-paths.js';
 export { isFlotillaCa, isSameCa } from './pki/cluster-identity.js';
@@ -23,7 +29,7 @@ export { type ClusterEntry, clusterOfContext, readKubeconfigFile } from './pki/k
 export { convertKubeconfigKeys, hasUnportableKeys } from './pki/kubeconfig-keys.js';
 export { type MergedContext, mergeContext, mergedContexts, removeContext, saveMergedContexts } from './pki/merged-contexts.js';
 export { ensureStateSecrets } from './pki/shared-secrets.js';
-export { writeKeyPair, writePrivate } from './pki/write-private.js';
+export { completeKeyPairs, writeKeyPair, writePrivate } from './pki/write-private.js';
 export {
   childOf,
   cpuSeconds,
@@ -36,6 +42,7 @@ export {
   residentBytes,
   signalProcess,
 } from './process-identity.js';
+export { lockWaitMs, takeLock, withKeysLock } from './process-lock.js';
 export { resourceMapper } from './resource-mapper.js';
 export { hasAdminKubeconfig, isMachine, placeOf, refuseDowngrade, type SavedCluster, StateDir, withKind } from './state-dir.js';
 export {
@@ -65,6 +72,7 @@ export {
 export { cert, key } from './topology/component-names.js';
 export { storeOf, storePeerUrl } from './topology/components.js';
 export { adminKubeconfigName, certificateNames, keyFileNames, kubeconfigNames } from './topology/credential-names.js';
+export { isLocalName } from './topology/local-name.js';
 export {
   type ClusterSettings,
   clusterOf,
@@ -82,8 +90,18 @@ export {
 } from './topology/machine.js';
 export { apiServersFile, nodeBalancerUrl } from './topology/node-balancer.js';
 export { isComponentPort } from './topology/node-load-balancer.js';
+export { acceptedFlags, ineffectiveSettings, ownFlags, standardPaths, tokenRulesOf } from './topology/own-flags.js';
 export { type ExtraArgs, flagOf, type Plan, type ProcessSpec, stages, type Tracing } from './topology/process-spec.js';
 export { addonHosts, hostProcesses, localProcesses, namespaceProcesses, withExtraArgs } from './topology/processes.js';
+export {
+  type Assignment,
+  type CopiedFile,
+  copiedFilePath,
+  copiedFilesDirectory,
+  flagSections,
+  isCopiedFile,
+  type SettingsProgress,
+} from './topology/settings.js';
 export { clusterOfStoreHost, type StoreHost, storeHostProcesses } from './topology/store-host.js';
 export type { WireguardSettings } from './topology/wireguard.js';
 export { removeAbandonedArchives, transitPrefix } from './transit.js';

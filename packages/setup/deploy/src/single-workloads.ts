@@ -1,6 +1,6 @@
 import { equalJson, ignoreNotFound, isReady, isRecord, jsonText, type Persisted, readJson, resourceTypes } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
-import { lastAppliedAnnotation } from '@flotilla/cluster/internal/apply.js';
+import { lastAppliedAnnotation } from '@flotilla/cluster';
 import { annotationOf, countAt, fieldAt, type Named, nameIn, podSpecOf, withField } from './objects.js';
 import { referencesOf } from './plan/references.js';
 import { causeLines } from './run/failure.js';

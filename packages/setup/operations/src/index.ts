@@ -1,5 +1,4 @@
 export { ClusterJournal } from './cluster-journal.js';
-export type { MoveVolumes } from './compat.js';
 export { planForwardOnly } from './forward-only.js';
 export { pollDelayMs, pollMs, waitMsMax } from './limits.js';
 export {
@@ -34,6 +33,7 @@ export {
   callOff,
   type Journal,
   type Plan,
+  type PlannedStep,
   printPlan,
   refuse,
   runController,

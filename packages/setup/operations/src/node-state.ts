@@ -1,10 +1,9 @@
-import { type Node, operationAnnotations, resourceTypes } from '@flotilla/api';
-import { internalAddresses } from '@flotilla/api/internal/nodes.js';
+import { internalAddresses, type Node, operationAnnotations, resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { flotillaVersion, flotillaVersionIn, isOlderVersion } from '@flotilla/process';
 import { type Refusal, refuse } from './runner.js';
 
-export { controlPlaneLabel, isControlPlane } from '@flotilla/api/internal/nodes.js';
+export { controlPlaneLabel, isControlPlane } from '@flotilla/api';
 
 /** The annotations of a Node that is being retired. */
 export const retirement = {

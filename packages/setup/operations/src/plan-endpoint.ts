@@ -1,6 +1,5 @@
 import type { Node } from '@flotilla/api';
-import { type ClusterSettings, splitEndpoint } from '@flotilla/cluster';
-import { isLocalName } from '@flotilla/cluster/internal/local-name.js';
+import { type ClusterSettings, isLocalName, splitEndpoint } from '@flotilla/cluster';
 import { internalAddress, olderMachine, runsFlotilla } from './node-state.js';
 import { awaitFollowers, type RolloutFacts, restartWarnings, waitStep } from './rollout.js';
 import type { Plan, PlannedStep } from './runner.js';

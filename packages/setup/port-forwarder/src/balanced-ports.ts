@@ -1,6 +1,4 @@
-import { isReady, type Node, type Service } from '@flotilla/api';
-import { isLost } from '@flotilla/api/internal/lost-nodes.js';
-import { internalAddresses } from '@flotilla/api/internal/nodes.js';
+import { internalAddresses, isLost, isReady, type Node, type Service } from '@flotilla/api';
 import type { PortMapping } from './node-ports.js';
 
 /** The nodes' addresses, those of Ready nodes first. The others remain targets, because a proxy works without its kubelet. */

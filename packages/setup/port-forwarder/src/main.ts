@@ -1,7 +1,6 @@
 import type { Socket as DatagramSocket } from 'node:dgram';
 import type { Server } from 'node:net';
-import { type Node, resourceTypes } from '@flotilla/api';
-import { internalIps } from '@flotilla/api/internal/nodes.js';
+import { internalIps, type Node, resourceTypes } from '@flotilla/api';
 import { ofFamily } from '@flotilla/base';
 import { ApiClient, InformerFactory, loadKubeconfig } from '@flotilla/client';
 import { EventRecorder } from '@flotilla/controller-kit';

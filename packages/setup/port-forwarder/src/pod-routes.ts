@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { Node } from '@flotilla/api';
-import { internalIps } from '@flotilla/api/internal/nodes.js';
+import { internalIps } from '@flotilla/api';
 import { familyOf, ofFamily, parseSubnet } from '@flotilla/base';
 
 /**

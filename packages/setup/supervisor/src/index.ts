@@ -12,13 +12,12 @@ export {
 export { startChecks } from './checks/index.js';
 export { tryProxy, vxlanProblem } from './checks/network-checks.js';
 export { automaticRuntime, detectNodeSetup, nodeSetup, withAddOnRuntime } from './checks/node-setup.js';
-export { ensureOciRuntime } from './checks/oci-runtime.js';
-export * from './compat.js';
+export { checkRuncFixes, ensureOciRuntime } from './checks/oci-runtime.js';
 export { ComposeHost } from './compose/compose-host.js';
 export { ControlClient } from './control/control-client.js';
 export { lastLogLine, lastProblem } from './control/last-log-line.js';
 export { spawnSupervisor } from './control/spawn-supervisor.js';
-export { processCause, processMilestones } from './control/startup.js';
+export { processCause, processMilestones, startupFailure } from './control/startup.js';
 export { stopProcesses } from './control/stop-processes.js';
 export { printWarnings, warningLines, warningText } from './control/warnings.js';
 export { Namespaces } from './hosts/namespaces.js';

@@ -6,16 +6,16 @@ import {
   flotillaCommand,
   hasUnportableKeys,
   isMachine,
+  missingDisks,
   needsRenewal,
   readCertificates,
+  recordMounts,
   type SavedCluster,
   type StateDir,
 } from '@flotilla/cluster';
 import type { AddonManager } from '@flotilla/cluster/addon-manager';
-import { missingDisks, recordMounts } from '@flotilla/cluster/internal/disks.js';
 import { collectWhenQuiet, createLogger, systemClock, systemRandom } from '@flotilla/process';
-import { isDiskFull, prepareParentCgroup } from '@flotilla/system';
-import { refuseDanglingLink } from '@flotilla/system/internal/own-disk.js';
+import { isDiskFull, prepareParentCgroup, refuseDanglingLink } from '@flotilla/system';
 import { startAddonTasks } from './addon-tasks.js';
 import { AlertsTask } from './alerts-task.js';
 import { importPreparedBackup, runBackupTasks } from './backup-tasks.js';

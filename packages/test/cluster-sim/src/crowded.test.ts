@@ -2,8 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { resourceTypes } from '@flotilla/api';
-import { isLost } from '@flotilla/api/internal/lost-nodes.js';
+import { isLost, resourceTypes } from '@flotilla/api';
 import { scriptCommand } from '@flotilla/kubelet/scripted-runtime';
 import { compareCrowded } from './crowded.js';
 import { gibibyte } from './faults/oom-killer.js';

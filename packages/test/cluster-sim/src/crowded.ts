@@ -1,6 +1,5 @@
 // Runs one outage of a crowded site with Flotilla's timing and with Kubernetes', and checks that no workload is worse off with ours.
-import { type Persisted, type Pod, resourceTypes, StatusError } from '@flotilla/api';
-import { substitutedUid } from '@flotilla/api/internal/lost-nodes.js';
+import { type Persisted, type Pod, resourceTypes, StatusError, substitutedUid } from '@flotilla/api';
 import { randomInt } from '@flotilla/base';
 import { podIsActive, podIsReady, podIsTerminal } from '@flotilla/controller-kit';
 import { addLoss, addWait, excessHarms, type Harms, recordHarms } from './checks/harms.js';

@@ -2,8 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { resourceTypes } from '@flotilla/api';
-import { isLost } from '@flotilla/api/internal/lost-nodes.js';
+import { isLost, resourceTypes } from '@flotilla/api';
 import type { SimCluster } from './sim-cluster.js';
 import { compareTimings } from './timings.js';
 

@@ -1,5 +1,4 @@
-import { type Node, resourceTypes, type Secret } from '@flotilla/api';
-import { internalAddresses } from '@flotilla/api/internal/nodes.js';
+import { internalAddresses, type Node, resourceTypes, type Secret } from '@flotilla/api';
 import { SetMap } from '@flotilla/base';
 import { type ApiClient, type Informer, InformerFactory } from '@flotilla/client';
 import { LocalReply } from '../forward/local-reply.js';

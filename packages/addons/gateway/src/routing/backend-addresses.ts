@@ -1,7 +1,7 @@
 import type { LookupAddress, LookupOptions } from 'node:dns';
 import { isIP, isIPv4, type LookupFunction } from 'node:net';
 import { urlHost } from '@flotilla/base';
-import { lookupHost } from '@flotilla/system/internal/lookup-host.js';
+import { lookupHost } from '@flotilla/system';
 import { SourceRanges } from '../access/source-ranges.js';
 import { authorityOf, type Endpoint } from '../forward/backend.js';
 import { UnusableName } from '../forward/exchange.js';

@@ -1,7 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { hostname } from 'node:os';
-import { gatewaySharing, type Persisted, resourceTypes } from '@flotilla/api';
-import { gatewaySettings, rejectedVersionSuffix } from '@flotilla/api/internal/gateway-settings.js';
+import { gatewaySettings, gatewaySharing, type Persisted, rejectedVersionSuffix, resourceTypes } from '@flotilla/api';
 import { afterLeavingService, InformerFactory } from '@flotilla/client';
 import { EventRecorder } from '@flotilla/controller-kit';
 import { connectWithCheckpoints } from '@flotilla/controller-kit/daemon';

@@ -1,5 +1,5 @@
 import { isReady, type Node, type Persisted, resourceTypes } from '@flotilla/api';
-import { mebibytesQuantity } from '@flotilla/base/internal/byte-sizes.js';
+import { mebibytesQuantity } from '@flotilla/base';
 import { type Finding, finding } from '../finding.js';
 import { fullDisk, warnAboveFraction } from '../limits.js';
 import { conditionOf, type Disk, type FileSystem, type View } from '../view.js';

@@ -1,5 +1,4 @@
-import { type Node, type Persisted, resourceTypes, type Service } from '@flotilla/api';
-import { internalAddresses } from '@flotilla/api/internal/nodes.js';
+import { internalAddresses, type Node, type Persisted, resourceTypes, type Service } from '@flotilla/api';
 import { type Finding, finding } from '../finding.js';
 import { kubectlOn } from '../text.js';
 import { eventsOf, type View } from '../view.js';

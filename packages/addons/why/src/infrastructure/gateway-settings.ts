@@ -1,5 +1,4 @@
-import { resourceTypes } from '@flotilla/api';
-import { gatewaySettings, rejectedVersionSuffix } from '@flotilla/api/internal/gateway-settings.js';
+import { gatewaySettings, rejectedVersionSuffix, resourceTypes } from '@flotilla/api';
 import { eventsOf, type View } from '../view.js';
 
 const { namespace, name, rejectedReason } = gatewaySettings;

@@ -1,6 +1,13 @@
-import { isReady, type Node, type NodeCondition, type Persisted, probeConditions, resourceTypes } from '@flotilla/api';
-import { isLost } from '@flotilla/api/internal/lost-nodes.js';
-import { nodeLeaseNamespace } from '@flotilla/api/internal/nodes.js';
+import {
+  isLost,
+  isReady,
+  type Node,
+  type NodeCondition,
+  nodeLeaseNamespace,
+  type Persisted,
+  probeConditions,
+  resourceTypes,
+} from '@flotilla/api';
 import { type Finding, finding } from '../finding.js';
 import type { View } from '../view.js';
 

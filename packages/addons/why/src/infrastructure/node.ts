@@ -1,5 +1,12 @@
-import { isReady, type Node, operationAnnotations, type Persisted, resourceTypes, WireguardTopology } from '@flotilla/api';
-import { isControlPlane } from '@flotilla/api/internal/nodes.js';
+import {
+  isControlPlane,
+  isReady,
+  type Node,
+  operationAnnotations,
+  type Persisted,
+  resourceTypes,
+  WireguardTopology,
+} from '@flotilla/api';
 import { type Analysis, type Finding, finding } from '../finding.js';
 import { notEnforcedSeconds } from '../limits.js';
 import { listText } from '../text.js';

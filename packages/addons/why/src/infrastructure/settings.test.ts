@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { settingsAnnotations } from '@flotilla/api/internal/settings.js';
+import { settingsAnnotations } from '@flotilla/api';
 import { make, viewOf } from '../testing/objects.js';
 import { settingsWarnings, unsignedConfigWarnings } from './settings.js';
 

@@ -1,5 +1,4 @@
-import { resourceTypes } from '@flotilla/api';
-import { settingsAnnotations, settingsReportOf } from '@flotilla/api/internal/settings.js';
+import { resourceTypes, settingsAnnotations, settingsReportOf } from '@flotilla/api';
 import { conditionOf, type View } from '../view.js';
 
 /** Names the machines that do not have the cluster's settings yet. */

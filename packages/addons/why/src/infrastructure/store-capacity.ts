@@ -1,4 +1,4 @@
-import { mebibytesQuantity } from '@flotilla/base/internal/byte-sizes.js';
+import { mebibytesQuantity } from '@flotilla/base';
 import { type Finding, finding } from '../finding.js';
 import { storeRequestBytesMax, warnAboveFraction } from '../limits.js';
 import type { View } from '../view.js';

@@ -1,5 +1,4 @@
-import { isReady, resourceTypes } from '@flotilla/api';
-import { nodeLeaseNamespace } from '@flotilla/api/internal/nodes.js';
+import { isReady, nodeLeaseNamespace, resourceTypes } from '@flotilla/api';
 import { type Finding, finding } from '../finding.js';
 import { settlingSeconds } from '../limits.js';
 import { isRecent, secondsSince, type View } from '../view.js';

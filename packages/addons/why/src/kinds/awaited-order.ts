@@ -1,11 +1,15 @@
-import { acmeNames, gatewayControllerName, type Ingress, type Persisted, resourceTypes } from '@flotilla/api';
 import {
+  acmeNames,
+  gatewayControllerName,
+  type Ingress,
   ingressTlsSecrets,
   listenerTlsSecrets,
   optsOutOfAcme,
+  type Persisted,
+  resourceTypes,
   servedIngresses,
   type TlsSecret,
-} from '@flotilla/api/internal/acme-selection.js';
+} from '@flotilla/api';
 import { type Finding, finding, refInSameNamespace } from '../finding.js';
 import { slowSettlingSeconds } from '../limits.js';
 import { isRecent, type View } from '../view.js';

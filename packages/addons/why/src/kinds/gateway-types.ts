@@ -1,5 +1,4 @@
-import type { KubernetesObject, ResourceType } from '@flotilla/api';
-import type { TlsListener } from '@flotilla/api/internal/acme-selection.js';
+import type { KubernetesObject, ResourceType, TlsListener } from '@flotilla/api';
 import type { Condition } from '../view.js';
 
 export interface Conditions {

@@ -1,5 +1,4 @@
-import { type Persisted, resourceTypes } from '@flotilla/api';
-import { listenerTlsSecrets } from '@flotilla/api/internal/acme-selection.js';
+import { listenerTlsSecrets, type Persisted, resourceTypes } from '@flotilla/api';
 import { type Analysis, asNormal, type Finding, finding, isProblem } from '../finding.js';
 import { conditionOf, type View } from '../view.js';
 import { awaitsAcme, unrecordedOrder } from './awaited-order.js';

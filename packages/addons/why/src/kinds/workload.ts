@@ -8,8 +8,8 @@ import {
   type PodTemplateSpec,
   podIsTerminal,
   resourceTypes,
+  substitutedUid,
 } from '@flotilla/api';
-import { substitutedUid } from '@flotilla/api/internal/lost-nodes.js';
 import { type Analysis, attributeTo, type Finding, finding, isProblem } from '../finding.js';
 import { rejectionOf } from '../pods/rejection.js';
 import { replacementBackoff } from '../pods/replacement-backoff.js';

@@ -1,5 +1,4 @@
-import { type Persisted, type Pod, resourceTypes } from '@flotilla/api';
-import { rootCaConfigMapName } from '@flotilla/api/internal/root-ca.js';
+import { type Persisted, type Pod, resourceTypes, rootCaConfigMapName } from '@flotilla/api';
 import { type Finding, finding, refInSameNamespace } from '../finding.js';
 import { didYouMean, flag, kubectl } from '../text.js';
 import { namesOf, type View } from '../view.js';

@@ -1,5 +1,4 @@
-import { isReady, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
-import { foundNoRoom, isLost, substitutedUid } from '@flotilla/api/internal/lost-nodes.js';
+import { foundNoRoom, isLost, isReady, type Persisted, type Pod, resourceTypes, substitutedUid } from '@flotilla/api';
 import { asNormal, attributeTo, type Finding, finding } from '../finding.js';
 import { nodeDown } from '../infrastructure/node.js';
 import { lostPodSeconds } from '../limits.js';

@@ -1,5 +1,4 @@
-import { hardEffects, type Node, type Pod, type Taint, untoleratedTaint } from '@flotilla/api';
-import { controlPlaneLabel } from '@flotilla/api/internal/nodes.js';
+import { controlPlaneLabel, hardEffects, type Node, type Pod, type Taint, untoleratedTaint } from '@flotilla/api';
 import { shellWords } from '@flotilla/base';
 
 /** The node's taints that keep the pod away. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Persisted } from '@flotilla/api';
-import { substituteAnnotation } from '@flotilla/api/internal/lost-nodes.js';
+import { substituteAnnotation } from '@flotilla/api';
 import { analyseCluster } from '../analysers.js';
 import { ago, make, ready, viewOf } from '../testing/objects.js';
 

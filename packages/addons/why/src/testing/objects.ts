@@ -1,5 +1,5 @@
 import type { Persisted, PodSpec, ResourceNames } from '@flotilla/api';
-import { admittedPodSpec } from '@flotilla/client/internal/admitted-pod.js';
+import { admittedPodSpec } from '@flotilla/client/testing';
 import type { View } from '../view.js';
 
 const now = '2026-01-01T10:00:00Z';

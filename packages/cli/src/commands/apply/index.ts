@@ -1,5 +1,4 @@
-import { openCluster, resourceMapper } from '@flotilla/cluster';
-import { applyTarget, readManifestFiles, targetOf } from '@flotilla/cluster/internal/apply.js';
+import { applyTarget, openCluster, readManifestFiles, resourceMapper, targetOf } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { displayName } from '../../resources.js';
 import { defineCommand } from '../command.js';

@@ -5,6 +5,7 @@ import {
   fileDestination,
   importStore,
   isPartial,
+  openForBackups,
   preparedCredentials,
   prepareRestore,
   pressureWarning,
@@ -18,10 +19,7 @@ import {
   runSchedules,
   withControlPlane,
 } from '@flotilla/backup';
-import { openForBackups } from '@flotilla/backup/internal/used-repositories.js';
-import { StateDir } from '@flotilla/cluster';
-import { volumesDisk } from '@flotilla/cluster/internal/disks.js';
-import { lockWaitMs, takeLock } from '@flotilla/cluster/internal/process-lock.js';
+import { lockWaitMs, StateDir, takeLock, volumesDisk } from '@flotilla/cluster';
 import { ConfigError, listFlag, withProgress } from '@flotilla/process';
 import { renderColumns } from '../columns.js';
 import { defineCommand, type SubcommandGroup } from '../command.js';

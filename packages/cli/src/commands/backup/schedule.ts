@@ -1,8 +1,14 @@
-import { isPartial, removeSchedule, reportChecks, repositorySettings, withControlPlane } from '@flotilla/backup';
-import { backUpNow } from '@flotilla/backup/internal/back-up-now.js';
-import { type AppliedSchedule, applySchedule } from '@flotilla/backup/internal/set-schedule.js';
-import { ConfigError, withProgress } from '@flotilla/process';
-import { parseDurationFlag } from '@flotilla/process/internal/flags.js';
+import {
+  type AppliedSchedule,
+  applySchedule,
+  backUpNow,
+  isPartial,
+  removeSchedule,
+  reportChecks,
+  repositorySettings,
+  withControlPlane,
+} from '@flotilla/backup';
+import { ConfigError, parseDurationFlag, withProgress } from '@flotilla/process';
 import { defineCommand } from '../command.js';
 import { addPkiFlag, addRecreateFlag, addRepositoryFlags, type PkiFlags, type RepositoryFlags, stateOf } from './flags.js';
 import { consoleReporter, openingRepositoryText, partialExitCode, partialText, summaryOf } from './output.js';

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import type { Reporter } from '@flotilla/backup';
-import { isWithin } from '@flotilla/system/internal/own-disk.js';
+import { isWithin } from '@flotilla/system';
 
 /** @param destination a file, a repository or `-` */
 export function warnOfUnsafePlace(destination: string, stateDir: string, reporter: Pick<Reporter, 'warn'>): void {

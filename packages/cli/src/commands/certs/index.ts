@@ -8,13 +8,13 @@ import {
   nodeToken,
   parseCertificateKey,
   readClusterInfo,
+  readVacancies,
   renewCertificates,
   tokenTtlMs,
   uploadCertificates,
   waitForTokenSignature,
   withClient,
 } from '@flotilla/machine';
-import { readVacancies } from '@flotilla/machine/internal/settings.js';
 import { ConfigError, systemClock } from '@flotilla/process';
 import { renderColumns } from '../columns.js';
 import { defineCommand, type SelectionFlags, type SubcommandGroup } from '../command.js';

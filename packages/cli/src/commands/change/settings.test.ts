@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { flagOf, type Machine, machineProcesses } from '@flotilla/cluster';
-import { ownFlags, standardPaths } from '@flotilla/cluster/internal/own-flags.js';
-import { flagSections } from '@flotilla/cluster/internal/settings.js';
-import { checkValues, readRequest, withAssignments } from '@flotilla/machine/internal/settings.js';
+import { flagOf, flagSections, type Machine, machineProcesses, ownFlags, standardPaths } from '@flotilla/cluster';
+import { checkValues, readRequest, withAssignments } from '@flotilla/machine';
 import { daemonCommand } from '@flotilla/process';
 import { daemonNamed, loadDaemon } from '../../daemons.js';
 

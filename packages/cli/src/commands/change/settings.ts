@@ -1,14 +1,14 @@
 import { text } from 'node:stream/consumers';
 import { StateDir } from '@flotilla/cluster';
-import { chooseControlPlane } from '@flotilla/machine/internal/change-machines.js';
 import {
   changeSettings,
   checkNames,
+  chooseControlPlane,
   parseCheckNames,
   readRequest,
   type SettingsRequest,
   signSettingsHere,
-} from '@flotilla/machine/internal/settings.js';
+} from '@flotilla/machine';
 import { ConfigError, listFlag } from '@flotilla/process';
 import { Option } from 'commander';
 import { loadDaemon } from '../../daemons.js';

@@ -1,17 +1,16 @@
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { errorMessage } from '@flotilla/base';
-import { shellQuote, writePrivate } from '@flotilla/cluster';
-import { lockWaitMs, takeLock } from '@flotilla/cluster/internal/process-lock.js';
+import { lockWaitMs, shellQuote, takeLock, writePrivate } from '@flotilla/cluster';
 import {
   addIgnorePreflightFlag,
   createCluster,
   isInstalledFromArchive,
+  previewCluster,
   readClusterFile,
   sampleConfig,
   verifiedArchives,
 } from '@flotilla/machine';
-import { previewCluster } from '@flotilla/machine/internal/settings.js';
 import { ConfigError } from '@flotilla/process';
 import { loadDaemon } from '../../daemons.js';
 import { exitOnSignals } from '../backup/signals.js';

@@ -1,6 +1,6 @@
 import { errorMessage, parseGoDuration, shellWords } from '@flotilla/base';
 import { cliCommandName, openCluster } from '@flotilla/cluster';
-import { release, restart, rollBack, type SessionOptions } from '@flotilla/deploy/internal/index.js';
+import { release, restart, rollBack, type SessionOptions } from '@flotilla/deploy';
 import { ConfigError } from '@flotilla/process';
 import { Option } from 'commander';
 import { interruptible } from '../backup/signals.js';

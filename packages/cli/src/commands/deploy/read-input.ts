@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { errorMessage } from '@flotilla/base';
-import { ComposeFileError, type FileSelection, manifestFiles, readManifestFiles } from '@flotilla/cluster/internal/apply.js';
-import { type EnvSecret, type Input, parseEnvFile } from '@flotilla/deploy/internal/index.js';
+import { ComposeFileError, type FileSelection, manifestFiles, readManifestFiles } from '@flotilla/cluster';
+import { type EnvSecret, type Input, parseEnvFile } from '@flotilla/deploy';
 import { ConfigError } from '@flotilla/process';
 import { decodeText, isDamagedOutsideComments } from '@flotilla/yaml';
 import { printWarning } from '../manifest-flags.js';

@@ -6,6 +6,7 @@ import {
   type CheckContext,
   type CheckResult,
   ControlClient,
+  checkRuncFixes,
   detectNodeSetup,
   namespacesProblem,
   ownCgroup,
@@ -16,7 +17,6 @@ import {
   tryProxy,
   warningLines,
 } from '@flotilla/supervisor';
-import { checkRuncFixes } from '@flotilla/supervisor/internal/oci-runtime.js';
 import { Option } from 'commander';
 import { defineCommand, type SelectionFlags } from '../command.js';
 

@@ -1,7 +1,5 @@
-import { isMachine, StateDir } from '@flotilla/cluster';
-import { refuseMissingDisks } from '@flotilla/cluster/internal/disks.js';
-import { stopCluster, wipe } from '@flotilla/machine';
-import { deletionReport, isWiped } from '@flotilla/machine/internal/deletion.js';
+import { isMachine, refuseMissingDisks, StateDir } from '@flotilla/cluster';
+import { deletionReport, isWiped, stopCluster, wipe } from '@flotilla/machine';
 import { ConfigError, withProgress } from '@flotilla/process';
 import { pathExists } from '@flotilla/system';
 import { defineCommand, type SelectionFlags } from '../command.js';

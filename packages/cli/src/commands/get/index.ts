@@ -1,5 +1,4 @@
-import { hasReason, jsonText, type KubernetesObject, type Table } from '@flotilla/api';
-import { withSortedKeys } from '@flotilla/api/internal/apply.js';
+import { hasReason, jsonText, type KubernetesObject, type Table, withSortedKeys } from '@flotilla/api';
 import { type ApiClient, resourcePath } from '@flotilla/client';
 import { openCluster } from '@flotilla/cluster';
 import { stringifyYaml } from '@flotilla/yaml';

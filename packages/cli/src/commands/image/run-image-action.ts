@@ -1,6 +1,5 @@
 import { join } from 'node:path';
-import { errorMessage, type Logger, silentLogger } from '@flotilla/base';
-import { dockerSizeText } from '@flotilla/base/internal/byte-sizes.js';
+import { dockerSizeText, errorMessage, type Logger, silentLogger } from '@flotilla/base';
 import { StateDir } from '@flotilla/cluster';
 import type { ImageStore, LayerProgress, StoredImage } from '@flotilla/images';
 import { ConfigError, systemClock, withProgress } from '@flotilla/process';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { ConfigError } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { ArchiveBlobs, extractArchive, openArchive, parseReference } from '@flotilla/images';
-import { withTemporary } from '@flotilla/system/internal/with-temporary.js';
+import { withTemporary } from '@flotilla/system';
 import { exitOnSignals } from '../backup/signals.js';
 import { findEngineImage } from './engine-image.js';
 import { loadIntoCatalog } from './load-into-catalog.js';

@@ -6,11 +6,11 @@ import {
   clusterOfStoreHost,
   type Host,
   key,
+  refuseMissingDisks,
   StateDir,
   type StoreHost,
   storeHostProcesses,
 } from '@flotilla/cluster';
-import { refuseMissingDisks } from '@flotilla/cluster/internal/disks.js';
 import {
   addIgnorePreflightFlag,
   portChecks,

@@ -17,10 +17,16 @@ import {
 import {
   addKubeadmFlags,
   addMachineFlags,
+  assignmentsOf,
   type Check,
+  canRollOut,
+  changeSettings,
   checkPool,
+  checkSetupValues,
+  checkSharedMentions,
   chooseCidrs,
   chooseMachineId,
+  clusterValues,
   defaultNetwork,
   dryRunReport,
   firewallCheck,
@@ -29,13 +35,17 @@ import {
   initialNetwork,
   initialWireguard,
   initSteps,
+  isFirstSetup,
   joinCommand,
   joinTarget,
   type KubeadmConfig,
   keepChangedEndpoint,
+  keepSettings,
+  keptText,
   type MachineFlags,
   type MachineOptions,
   machineChecks,
+  machineMentions,
   type NetworkFlags,
   nodeToken,
   parseCertificateKey,
@@ -45,6 +55,7 @@ import {
   readNetworkFlags,
   readSettings,
   readTokens,
+  refuseLostWritingKey,
   refuseOtherCluster,
   runChecks,
   runSteps,
@@ -55,23 +66,10 @@ import {
   tokenTtlMs,
   valueAt,
   wireguardAdvice,
-} from '@flotilla/machine';
-import { withEarlierCredentials } from '@flotilla/machine/internal/earlier-credentials.js';
-import {
-  assignmentsOf,
-  canRollOut,
-  changeSettings,
-  checkSetupValues,
-  checkSharedMentions,
-  clusterValues,
-  isFirstSetup,
-  keepSettings,
-  keptText,
-  machineMentions,
-  refuseLostWritingKey,
   withDocument,
+  withEarlierCredentials,
   withoutDefaults,
-} from '@flotilla/machine/internal/settings.js';
+} from '@flotilla/machine';
 import { booleanFlag, ConfigError, listFlag, systemClock } from '@flotilla/process';
 import { printWarnings, withAddOnRuntime } from '@flotilla/supervisor';
 import { loadDaemon } from '../../daemons.js';

@@ -7,12 +7,14 @@ import {
   type BootstrapToken,
   type Check,
   checkEndpoint,
+  checkSetupValues,
   chooseMachineId,
   clockCheck,
   connect,
   type Discovery,
   discoverByFile,
   discoverCluster,
+  downloadJoiningConfig,
   dryRunReport,
   firewallCheck,
   hostsEntrySteps,
@@ -21,9 +23,13 @@ import {
   joinNodeSteps,
   joinVersionCheck,
   type KubeadmConfig,
+  keepSettings,
+  keptText,
+  lackingText,
   listAt,
   type MachineFlags,
   machineChecks,
+  machineMentions,
   parseCertificateKey,
   parseToken,
   readConfigFile,
@@ -31,6 +37,7 @@ import {
   readMachineOptions,
   refuseOtherCluster,
   refuseTakenName,
+  retrySettings,
   runChecks,
   runSteps,
   storeChecks,
@@ -40,15 +47,6 @@ import {
   wireguardAdvice,
   withClient,
 } from '@flotilla/machine';
-import {
-  checkSetupValues,
-  downloadJoiningConfig,
-  keepSettings,
-  keptText,
-  lackingText,
-  machineMentions,
-  retrySettings,
-} from '@flotilla/machine/internal/settings.js';
 import { ConfigError, listFlag, systemClock } from '@flotilla/process';
 import { printWarnings, withAddOnRuntime } from '@flotilla/supervisor';
 import { loadDaemon } from '../../daemons.js';

@@ -1,9 +1,16 @@
 import { readdirSync } from 'node:fs';
 import { basename } from 'node:path';
-import { isMachine, type Machine, StateDir } from '@flotilla/cluster';
-import { refuseMissingDisks } from '@flotilla/cluster/internal/disks.js';
-import { keptVolumesOf, localVolumes, onlyCopies, replacedProblem, resetSteps, runSteps } from '@flotilla/machine';
-import { hasDataOnOwnDisk, keptDirectories } from '@flotilla/machine/internal/deletion.js';
+import { isMachine, type Machine, refuseMissingDisks, StateDir } from '@flotilla/cluster';
+import {
+  hasDataOnOwnDisk,
+  keptDirectories,
+  keptVolumesOf,
+  localVolumes,
+  onlyCopies,
+  replacedProblem,
+  resetSteps,
+  runSteps,
+} from '@flotilla/machine';
 import { ConfigError } from '@flotilla/process';
 import { pathExists } from '@flotilla/system';
 import { defineCommand, type SelectionFlags } from '../command.js';

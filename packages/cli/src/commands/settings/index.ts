@@ -1,6 +1,5 @@
 import { StateDir } from '@flotilla/cluster';
-import { chooseControlPlane } from '@flotilla/machine/internal/change-machines.js';
-import { readSettingsText } from '@flotilla/machine/internal/settings.js';
+import { chooseControlPlane, readSettingsText } from '@flotilla/machine';
 import { defineCommand, type SelectionFlags } from '../command.js';
 import { addFilenameFlag, forwardedFlags } from '../operation-flags.js';
 import { connectOverSsh } from '../run-over-ssh.js';

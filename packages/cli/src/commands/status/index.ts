@@ -1,7 +1,5 @@
 import { hasAdminKubeconfig, isMachine, openCluster, StateDir } from '@flotilla/cluster';
-import { machineProblem, replacedProblem } from '@flotilla/machine';
-import { lostTrustText } from '@flotilla/machine/internal/lost-trust.js';
-import { rebootReason } from '@flotilla/machine/internal/reboot-due.js';
+import { lostTrustText, machineProblem, rebootReason, replacedProblem } from '@flotilla/machine';
 import { flotillaVersion, systemClock, unnumberedVersion } from '@flotilla/process';
 import { ControlClient, lastProblem, type ProcessStatus, warningText, wasPlaced } from '@flotilla/supervisor';
 import type { Warning } from '@flotilla/why';

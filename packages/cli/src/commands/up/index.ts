@@ -1,6 +1,5 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
-import { applyAddons, flagOf, isMachine, openCluster, type SavedCluster, StateDir } from '@flotilla/cluster';
-import { refuseMissingDisks } from '@flotilla/cluster/internal/disks.js';
+import { applyAddons, flagOf, isMachine, openCluster, refuseMissingDisks, type SavedCluster, StateDir } from '@flotilla/cluster';
 import { stopCluster } from '@flotilla/machine';
 import { ConfigError, systemClock } from '@flotilla/process';
 import {

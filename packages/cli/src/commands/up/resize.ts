@@ -3,8 +3,7 @@ import { ignoreNotFound, type PersistentVolume, type Pod, resourceTypes } from '
 import { errorMessage } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import type { SavedCluster, StateDir } from '@flotilla/cluster';
-import { localVolumes } from '@flotilla/machine';
-import { deleteState } from '@flotilla/machine/internal/deletion.js';
+import { deleteState, localVolumes } from '@flotilla/machine';
 import { ConfigError } from '@flotilla/process';
 import { removeTree } from '@flotilla/supervisor';
 import { until, type WaitContext } from './wait.js';

@@ -1,6 +1,5 @@
 import { errorMessage } from '@flotilla/base';
-import { type Instance, StateDir, tryListen } from '@flotilla/cluster';
-import { lockWaitMs, takeLock } from '@flotilla/cluster/internal/process-lock.js';
+import { type Instance, lockWaitMs, StateDir, takeLock, tryListen } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { namedStateDirs } from '../../known-clusters.js';
 

@@ -2,8 +2,7 @@ import { errorMessage, NotYet, ProgressDeadline, waitFor } from '@flotilla/base'
 import { isTransientError } from '@flotilla/client';
 import { openCluster, type StateDir } from '@flotilla/cluster';
 import { ConfigError, progressPrinter, systemClock } from '@flotilla/process';
-import { type ControlClient, lastLogLine, processCause, processMilestones } from '@flotilla/supervisor';
-import { startupFailure } from '@flotilla/supervisor/internal/startup.js';
+import { type ControlClient, lastLogLine, processCause, processMilestones, startupFailure } from '@flotilla/supervisor';
 
 /** A poll may probe several processes through the supervisor and the port forwarder, which takes CPU time from their start. */
 const pollMs = 300;

@@ -6,9 +6,9 @@ import {
   hasReason,
   type KubernetesObject,
   kinds,
+  nodeLeaseNamespace,
   systemPriorityClasses,
 } from '@flotilla/api';
-import { nodeLeaseNamespace } from '@flotilla/api/internal/nodes.js';
 import type { Registry } from '../requests/registry.js';
 import { apiServerUser } from '../requests/user-info.js';
 import { combineAuthenticationInfo } from './combine-authentication-info.js';

@@ -1,4 +1,4 @@
-import { sizeQuantity } from '@flotilla/base/internal/byte-sizes.js';
+import { sizeQuantity } from '@flotilla/base';
 import type { Catalogue } from '../catalogue/catalogue.js';
 import { Keys } from '../storage/keys.js';
 import type { WriterTally } from '../storage/writer-tally.js';

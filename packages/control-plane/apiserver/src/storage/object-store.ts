@@ -1,7 +1,6 @@
 import type { KubernetesObject } from '@flotilla/api';
 import { assert } from '@flotilla/base';
-import { type Compare, type KeyValueStore, prefixEnd, type RequestOp, type TxnResponse } from '@flotilla/store-client';
-import { readRange } from '@flotilla/store-client/internal/read-range.js';
+import { type Compare, type KeyValueStore, prefixEnd, type RequestOp, readRange, type TxnResponse } from '@flotilla/store-client';
 import type { StaleValues } from './encryption/encrypted-store.js';
 import { keyBytes, keyText } from './keys.js';
 import type { LeasePool } from './lease-pool.js';

@@ -6,10 +6,10 @@ import {
   type KeyValue,
   type KeyValueStore,
   prefixEnd,
+  readRange,
   type WatchEvent as StoreEvent,
   type WatchStream,
 } from '@flotilla/store-client';
-import { readRange } from '@flotilla/store-client/internal/read-range.js';
 import { bookmarkPeriodMs, cacheRetryMaxMs, cacheRetryMinMs, watchWindowFreshMs } from '../limits.js';
 import { CacheEvent } from './cache-event.js';
 import { CacheWatcher, type WatcherOptions } from './cache-watcher.js';

@@ -1,5 +1,4 @@
-import { type Lease, type Persisted, resourceTypes } from '@flotilla/api';
-import { nodeLeaseNamespace } from '@flotilla/api/internal/nodes.js';
+import { type Lease, nodeLeaseNamespace, type Persisted, resourceTypes } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
 import { type ApiClient, type Informer, InformerFactory } from '@flotilla/client';
 

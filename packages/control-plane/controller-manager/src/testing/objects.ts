@@ -9,7 +9,7 @@ import {
   type PodSpec,
   type PodStatus,
 } from '@flotilla/api';
-import { admittedPodSpec } from '@flotilla/client/internal/admitted-pod.js';
+import { admittedPodSpec } from '@flotilla/client/testing';
 import { ready } from './run-pods.js';
 
 export const createdAt = '2026-01-01T00:00:00Z';

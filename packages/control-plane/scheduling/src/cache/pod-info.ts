@@ -1,5 +1,5 @@
 import type { Persisted, Pod } from '@flotilla/api';
-import { substitutedUid } from '@flotilla/api/internal/lost-nodes.js';
+import { substitutedUid } from '@flotilla/api';
 import { type HostPort, hostPortsOf } from '@flotilla/controller-kit';
 import { type AffinityTerm, termsOf, type WeightedTerm } from './affinity-term.js';
 import { podRequests, type Resources } from './resources.js';

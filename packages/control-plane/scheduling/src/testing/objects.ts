@@ -1,5 +1,5 @@
 import type { Container, Node, NodeSpec, NodeStatus, ObjectMeta, Persisted, Pod, PodSpec, PodStatus } from '@flotilla/api';
-import { admittedPodSpec } from '@flotilla/client/internal/admitted-pod.js';
+import { admittedPodSpec } from '@flotilla/client/testing';
 
 /** Metadata overrides; the other fields get defaults. */
 type Meta = Partial<ObjectMeta>;

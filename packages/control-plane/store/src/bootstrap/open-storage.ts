@@ -1,5 +1,5 @@
 import type { Logger } from '@flotilla/base';
-import { ascending } from '@flotilla/base/internal/ascending.js';
+import { ascending } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
 import type { ConfState, RestoredState } from '@flotilla/raft';
 import { PeerRecords } from '../admission/peer-records.js';

@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
-import { type Random, randomInt } from '@flotilla/base';
-import { ascending } from '@flotilla/base/internal/ascending.js';
+import { ascending, type Random, randomInt } from '@flotilla/base';
 
 /** Formats an ID as etcd does: hexadecimal without leading zeros. */
 export function formatId(id: bigint): string {

@@ -3,7 +3,7 @@ import { dirname, join, resolve } from 'node:path';
 import { silentLogger } from '@flotilla/base';
 import { withLaterRevision } from '@flotilla/mvcc';
 import { ConfigError } from '@flotilla/process';
-import { isOnOwnDisk, refuseDanglingLink, scratchName } from '@flotilla/system/internal/own-disk.js';
+import { isOnOwnDisk, refuseDanglingLink, scratchName } from '@flotilla/system';
 import { createStorage, type StorageParts } from '../bootstrap/open-storage.js';
 import { openDatabase } from '../database/level-database.js';
 import { nodeFiles } from '../disk/node-files.js';

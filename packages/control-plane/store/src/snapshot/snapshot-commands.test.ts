@@ -9,7 +9,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { etcdSizeText } from '@flotilla/base/internal/byte-sizes.js';
+import { etcdSizeText } from '@flotilla/base';
 import { encodeCommand } from '@flotilla/mvcc';
 import { flotillaBundle } from '@flotilla/testing';
 import { serveForTest, testTls } from '../testing/serve-for-test.js';

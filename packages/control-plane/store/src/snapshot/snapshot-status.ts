@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises';
 import { crc32 } from 'node:zlib';
-import { etcdSizeText } from '@flotilla/base/internal/byte-sizes.js';
+import { etcdSizeText } from '@flotilla/base';
 import { decodeSnapshot } from './decode-snapshot.js';
 import { readSnapshotFile, verifySnapshotFile } from './snapshot-file.js';
 import { digestBytes } from './snapshot-format.js';

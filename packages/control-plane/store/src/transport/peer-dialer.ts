@@ -1,5 +1,5 @@
 import type { ReloadingTls } from '@flotilla/process';
-import { socketLookup } from '@flotilla/system/internal/lookup-host.js';
+import { socketLookup } from '@flotilla/system';
 import { WebSocket } from 'ws';
 import { dialTimeoutMs, peerFrameBytesMax } from '../limits.js';
 import type { Hello } from '../membership/hello.js';

@@ -1,4 +1,4 @@
-import { ascending } from '@flotilla/base/internal/ascending.js';
+import { ascending } from '@flotilla/base';
 
 /**
  * A resource quantity: a decimal number with an optional suffix, such as `100m`, `1.5`, `128Mi` or

@@ -1,5 +1,5 @@
 import { parseLargeQuantity, parseQuantity, type Quantity } from '@flotilla/api';
-import { ascending } from '@flotilla/base/internal/ascending.js';
+import { ascending } from '@flotilla/base';
 import { traversalCost } from '../cost.js';
 import { type Overload, overload, stricter } from '../overload.js';
 import { CelError, CelOpaque, sizeOf, type Value } from '../values.js';

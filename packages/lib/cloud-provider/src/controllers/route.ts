@@ -1,5 +1,4 @@
-import { type Node, type Persisted, resourceTypes } from '@flotilla/api';
-import { internalIps } from '@flotilla/api/internal/nodes.js';
+import { internalIps, type Node, type Persisted, resourceTypes } from '@flotilla/api';
 import { errorMessage, familyOf, isInCidr, ofFamily, splitCidrs } from '@flotilla/base';
 import { changed, type ManagerContext, type Runnable, timestamp, tryEach, withCondition } from '@flotilla/controller-kit';
 import type { Route, Routes } from '../provider.js';

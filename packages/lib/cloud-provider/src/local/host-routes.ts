@@ -2,8 +2,7 @@ import { execFile } from 'node:child_process';
 import { networkInterfaces } from 'node:os';
 import { promisify } from 'node:util';
 import { familyOf, hostCidr, type IpFamily, ipOf, type Subnet, subnetOf, type TrustedList } from '@flotilla/base';
-import { ignoreWithoutIpv6 } from '@flotilla/system';
-import { hostCommandLimit } from '@flotilla/system/internal/host-command.js';
+import { hostCommandLimit, ignoreWithoutIpv6 } from '@flotilla/system';
 import type { Route, Routes } from '../provider.js';
 
 /**

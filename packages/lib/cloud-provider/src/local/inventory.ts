@@ -1,5 +1,5 @@
 import type { Node } from '@flotilla/api';
-import { internalAddresses } from '@flotilla/api/internal/nodes.js';
+import { internalAddresses } from '@flotilla/api';
 import type { InstanceMetadata, Instances } from '../provider.js';
 import type { CloudConfig } from './cloud-config.js';
 

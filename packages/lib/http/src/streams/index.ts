@@ -1,2 +1,1 @@
-export * from './compat.js';
 export { endAndFlush, StreamCopy, tunnel, writeAndFlush } from './stream-copy.js';

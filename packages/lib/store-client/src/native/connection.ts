@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { type Cancel, type Clock, errorMessage } from '@flotilla/base';
 import { ByteReader, type ByteWriter, readWatchResponse, storeErrors, type WatchRequest, writeWatch } from '@flotilla/mvcc';
-import { socketLookup } from '@flotilla/system/internal/lookup-host.js';
+import { socketLookup } from '@flotilla/system';
 import { WebSocket } from 'ws';
 import type { MemberConnection, MemberEvents, OutgoingRequest, TlsMaterial } from '../failover/member-connection.js';
 import { dialTimeoutMs, idleConnectionLimits, localMemberCheckMs, responseBytesMax } from '../limits.js';

@@ -3,7 +3,7 @@ import type { Writable } from 'node:stream';
 import { type BackupVolume, type Pod, type VolumeNote, volumeFrameHeaderBytes, volumeFrames } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { keyOf } from '@flotilla/client';
-import { VolumeNotResponding } from '@flotilla/runtimes/internal/volumes.js';
+import { VolumeNotResponding } from '@flotilla/runtimes';
 import type { BackupHold } from './backup-holds.js';
 import { harmlessStallMs, heartbeatMs, transferStallMs, volumeProbeMs } from './limits.js';
 import { requireDirectory, type VolumeBackupDeps, writersOf } from './node-volumes.js';

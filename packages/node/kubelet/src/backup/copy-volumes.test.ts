@@ -12,7 +12,7 @@ import { backupAnnotations, type Pod, volumeFrames } from '@flotilla/api';
 import { ManualClock, silentLogger } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
 import { unmountBelow } from '@flotilla/runtimes';
-import { fuse, mountHungFileSystem } from '@flotilla/runtimes/internal/testing/hung-file-system.js';
+import { fuse, mountHungFileSystem } from '@flotilla/runtimes/testing';
 import { longRun, requires, until } from '@flotilla/testing';
 import { BackupHolds } from './backup-holds.js';
 import { threadStates } from './container-processes.js';

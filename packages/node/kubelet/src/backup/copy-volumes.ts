@@ -2,7 +2,7 @@ import type { Writable } from 'node:stream';
 import type { BackupVolume } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { keyOf } from '@flotilla/client';
-import { VolumeNotResponding } from '@flotilla/runtimes/internal/volumes.js';
+import { VolumeNotResponding } from '@flotilla/runtimes';
 import { CopyStream } from './copy-stream.js';
 import { packLiveVolume, packPausedVolume } from './live-volume.js';
 import { requireDirectory, type VolumeBackupDeps, writersOf } from './node-volumes.js';

@@ -1,5 +1,5 @@
 import { text } from 'node:stream/consumers';
-import { volumeAccess } from '@flotilla/runtimes/internal/volumes.js';
+import { volumeAccess } from '@flotilla/runtimes';
 import { listingAttemptsMax, pathBytesMax, pooledPathBytesMax } from './limits.js';
 import { startProgram } from './programs.js';
 import { stampOf } from './tar-index.js';

@@ -1,8 +1,7 @@
 import { link, lstat, mkdir, readdir, rename, stat, unlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { ignoreCodes } from '@flotilla/base';
-import { removeTree } from '@flotilla/runtimes';
-import { volumeAccess } from '@flotilla/runtimes/internal/volumes.js';
+import { removeTree, volumeAccess } from '@flotilla/runtimes';
 import { type FileVersion, versionKey } from './file-listing.js';
 import { copyBatchMax } from './limits.js';
 

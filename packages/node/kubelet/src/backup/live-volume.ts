@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { errorMessage, ignoreCodes } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
-import { volumeAccess } from '@flotilla/runtimes/internal/volumes.js';
+import { volumeAccess } from '@flotilla/runtimes';
 import { type Entry, type FileVersion, listEntries, listVolume, namesVersion } from './file-listing.js';
 import type { Link } from './file-pool.js';
 import { checkListings, messageCharsMax } from './limits.js';

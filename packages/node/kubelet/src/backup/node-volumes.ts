@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { BackupVolume, Pod } from '@flotilla/api';
 import { ignoreCodes, type Logger } from '@flotilla/base';
-import { volumeAccess } from '@flotilla/runtimes/internal/volumes.js';
+import { volumeAccess } from '@flotilla/runtimes';
 import type { Threshold } from '../configuration/eviction-thresholds.js';
 import type { ClaimedVolumes } from '../volumes/claims.js';
 import { type HostPathRules, HostPaths } from '../volumes/host-paths.js';

@@ -1,6 +1,6 @@
 import { stat, statfs } from 'node:fs/promises';
 import { type DiskRoom, type DiskSpace, spareSpace } from '@flotilla/api';
-import { mebibytesText } from '@flotilla/base/internal/byte-sizes.js';
+import { mebibytesText } from '@flotilla/base';
 import { absoluteAmount, type Threshold } from '../configuration/eviction-thresholds.js';
 
 export class NoRoomError extends Error {

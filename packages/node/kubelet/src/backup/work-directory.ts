@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { isOnOwnDisk, scratchName } from '@flotilla/system/internal/own-disk.js';
+import { isOnOwnDisk, scratchName } from '@flotilla/system';
 
 /** Holds the copies of volumes. It is on the volumes' file system, so that a copy can be renamed into place, or use reflinks. */
 export function workDirectory(rootDir: string): string {

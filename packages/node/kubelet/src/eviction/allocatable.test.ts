@@ -78,8 +78,8 @@ test('the default reservation fits a small machine, yields to a configured one, 
   assert.equal(reserved(8 * gibi), '768Mi');
 });
 
-test('added pods leave the allocatable memory unchanged, even with the deprecated reservesPerPod', async (t) => {
-  const node = await virtualNode(t, reservations, { reservesPerPod: true });
+test('added pods leave the allocatable memory unchanged', async (t) => {
+  const node = await virtualNode(t, reservations);
   const allocatable = () => node.node()!.status!.allocatable!['memory'];
   const before = allocatable();
   for (let index = 0; index < 11; index++) node.addPod(`p${index}`, spec([scripted('main')]));

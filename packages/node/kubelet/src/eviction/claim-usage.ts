@@ -1,5 +1,5 @@
 import { type Pod, quantityValue } from '@flotilla/api';
-import { mebibytesQuantity } from '@flotilla/base/internal/byte-sizes.js';
+import { mebibytesQuantity } from '@flotilla/base';
 import { significantFraction } from '../limits.js';
 import type { Machine } from '../node/machine.js';
 import { podUid } from '../pod-model/pod-state.js';

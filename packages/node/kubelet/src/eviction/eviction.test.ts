@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Pod, PodSpec } from '@flotilla/api';
-import { substituteAnnotation } from '@flotilla/api/internal/lost-nodes.js';
+import { substituteAnnotation } from '@flotilla/api';
 import { ManualClock, silentLogger } from '@flotilla/base';
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import { type PressureCondition, readThresholds, type Signal, type Threshold } from '../configuration/eviction-thresholds.js';

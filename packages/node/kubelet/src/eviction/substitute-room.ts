@@ -1,7 +1,5 @@
-import { type Pod, quantityValue } from '@flotilla/api';
-import { isSubstitute, measuredMemoryOf, noMemoryReason } from '@flotilla/api/internal/lost-nodes.js';
-import { errorMessage } from '@flotilla/base';
-import { mebibytesText } from '@flotilla/base/internal/byte-sizes.js';
+import { isSubstitute, measuredMemoryOf, noMemoryReason, type Pod, quantityValue } from '@flotilla/api';
+import { errorMessage, mebibytesText } from '@flotilla/base';
 import { substituteLimits } from '../limits.js';
 import type { AdmissionRejection } from '../pod-model/admission.js';
 import { podUid } from '../pod-model/pod-state.js';

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { type Container, kinds, type Pod } from '@flotilla/api';
-import { measuredMemoryAnnotation, substituteAnnotation } from '@flotilla/api/internal/lost-nodes.js';
-import { admittedPodSpec } from '@flotilla/client/internal/admitted-pod.js';
+import { type Container, kinds, measuredMemoryAnnotation, type Pod, substituteAnnotation } from '@flotilla/api';
+import { admittedPodSpec } from '@flotilla/client/testing';
 import type { PodResources } from '@flotilla/runtimes';
 import { isReady, nodeName } from '../testing/node-objects.js';
 import { scripted, virtualNode } from '../testing/virtual-node.js';

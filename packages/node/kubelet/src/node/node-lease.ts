@@ -1,5 +1,4 @@
-import { hasReason, type Lease, microTimeText } from '@flotilla/api';
-import { nodeLeaseNamespace } from '@flotilla/api/internal/nodes.js';
+import { hasReason, type Lease, microTimeText, nodeLeaseNamespace } from '@flotilla/api';
 import { type Clock, type Logger, type Random, sleep, sleepUnlessAborted, withDeadline } from '@flotilla/base';
 import type { ResourceClient } from '@flotilla/client';
 import { heartbeatTimeoutMs, leaseHedgeMs, leaseRenewMs, leaseRetryMs } from '../limits.js';

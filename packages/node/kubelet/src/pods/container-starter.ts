@@ -8,8 +8,8 @@ import {
   type Mount,
   type PodSandbox,
   RuntimeConfigError,
+  volumeAccess,
 } from '@flotilla/runtimes';
-import { volumeAccess } from '@flotilla/runtimes/internal/volumes.js';
 import type { DeviceManager } from '../devices/device-manager.js';
 import type { ImagePuller } from '../images/image-puller.js';
 import { envFileBytesMax } from '../limits.js';

@@ -4,7 +4,7 @@ import { mkdir, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Container } from '@flotilla/api';
-import { volumeAccess } from '@flotilla/runtimes/internal/volumes.js';
+import { volumeAccess } from '@flotilla/runtimes';
 import { until } from '@flotilla/testing';
 import { envFileValue } from '../pod-model/env-file.js';
 import { containerEnv } from '../pod-model/environment.js';

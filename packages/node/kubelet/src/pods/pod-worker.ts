@@ -1,5 +1,5 @@
 import type { Pod } from '@flotilla/api';
-import { isSubstitute } from '@flotilla/api/internal/lost-nodes.js';
+import { isSubstitute } from '@flotilla/api';
 import { errorMessage, timerMsMax } from '@flotilla/base';
 import { podCondition } from '@flotilla/controller-kit';
 import { podCleanupTimeoutMs, slowStartMs, substituteLimits, terminationGraceMsMin } from '../limits.js';

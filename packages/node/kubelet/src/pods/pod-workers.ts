@@ -1,5 +1,5 @@
 import type { Node, Pod } from '@flotilla/api';
-import { isSubstitute } from '@flotilla/api/internal/lost-nodes.js';
+import { isSubstitute } from '@flotilla/api';
 import { compareText } from '@flotilla/base';
 import { matchesRequiredNodes, podCondition } from '@flotilla/controller-kit';
 import type { ContainerRuntime, PodSandbox } from '@flotilla/runtimes';

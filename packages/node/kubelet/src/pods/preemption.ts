@@ -1,5 +1,5 @@
 import type { Node, Pod } from '@flotilla/api';
-import { isSubstitute } from '@flotilla/api/internal/lost-nodes.js';
+import { isSubstitute } from '@flotilla/api';
 import { admissionRejectionOf } from '../pod-model/admission.js';
 import { isCritical } from '../pod-model/critical.js';
 import type { Termination } from './pod-worker.js';

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { Pod } from '@flotilla/api';
-import { isSubstitute } from '@flotilla/api/internal/lost-nodes.js';
+import { isSubstitute } from '@flotilla/api';
 import { ignoreCodes } from '@flotilla/base';
 import { processesOf, type RunningContainer } from '../backup/container-processes.js';
 import { containersOf, podKey, type RuntimePod } from '../pod-model/pod-state.js';

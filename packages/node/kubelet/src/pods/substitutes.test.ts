@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { totalmem } from 'node:os';
 import { type TestContext, test } from 'node:test';
-import { kinds, type Pod } from '@flotilla/api';
-import { substituteAnnotation } from '@flotilla/api/internal/lost-nodes.js';
-import { admittedPodSpec } from '@flotilla/client/internal/admitted-pod.js';
+import { kinds, type Pod, substituteAnnotation } from '@flotilla/api';
+import { admittedPodSpec } from '@flotilla/client/testing';
 import { isReady, nodeName, requestDeletion } from '../testing/node-objects.js';
 import { scripted, virtualNode } from '../testing/virtual-node.js';
 import { WorkerRig } from '../testing/worker-rig.js';

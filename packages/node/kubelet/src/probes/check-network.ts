@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 import { errorMessage, networkErrorText } from '@flotilla/base';
-import { socketLookup } from '@flotilla/system/internal/lookup-host.js';
+import { socketLookup } from '@flotilla/system';
 import { type HttpTarget, httpGet } from './http-get.js';
 import { BodyError } from './http-response.js';
 import type { ProbeResult } from './probe-result.js';

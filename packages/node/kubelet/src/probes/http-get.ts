@@ -4,7 +4,7 @@ import { connect as connectTls, TLSSocket } from 'node:tls';
 import type { ContainerPort, HTTPGetAction } from '@flotilla/api';
 import { networkErrorText, urlHost } from '@flotilla/base';
 import { kubernetesRelease } from '@flotilla/process';
-import { socketLookup } from '@flotilla/system/internal/lookup-host.js';
+import { socketLookup } from '@flotilla/system';
 import { BodyError, type HttpResponse, readResponse } from './http-response.js';
 import { http2Get } from './http2-get.js';
 import { portNumber } from './port-number.js';

@@ -1,8 +1,7 @@
 import { chmod, mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { removeTree } from '@flotilla/runtimes';
-import { refuseMissingVolumesDisk } from '@flotilla/system/internal/mount-record.js';
-import { receiptOf } from '@flotilla/system/internal/own-disk.js';
+import { receiptOf, refuseMissingVolumesDisk } from '@flotilla/system';
 import type { FastifyInstance } from 'fastify';
 import { HttpError } from './http-error.js';
 

@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path';
 import { type BackupVolume, type DiskSpace, type NodeRoom, noSpace, totalSpace } from '@flotilla/api';
 import { ignoreCodes } from '@flotilla/base';
-import { volumeAccess } from '@flotilla/runtimes/internal/volumes.js';
+import { volumeAccess } from '@flotilla/runtimes';
 import { pathExists } from '@flotilla/system';
 import type { FastifyInstance, RouteShorthandOptions } from 'fastify';
 import { requireDirectory, type VolumeBackupDeps } from '../backup/node-volumes.js';

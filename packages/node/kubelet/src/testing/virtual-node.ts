@@ -3,8 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { type Container, kinds, type Pod, type PodSpec } from '@flotilla/api';
-import { admittedPodSpec } from '@flotilla/client/internal/admitted-pod.js';
-import { FakeCluster } from '@flotilla/client/testing';
+import { admittedPodSpec, FakeCluster } from '@flotilla/client/testing';
 import { until } from '@flotilla/testing';
 import { runEmbeddedKubelet } from '../embedded.js';
 import { HollowDisk } from '../hollow/hollow-host.js';
@@ -29,7 +28,7 @@ export interface VirtualNode extends NodeObjects {
 export async function virtualNode(
   t: TestContext,
   configuration: Readonly<Record<string, unknown>> = {},
-  { hasCheckpoints = false, hasTraffic = true, reservesPerPod = false } = {},
+  { hasCheckpoints = false, hasTraffic = true } = {},
 ): Promise<VirtualNode> {
   const api = FakeCluster.onVirtualTime();
   const client = api.client();
@@ -42,7 +41,6 @@ export async function virtualNode(
     disk: new HollowDisk(),
     configuration,
     hasTraffic,
-    reservesPerPod,
     hostShutdown: hostShutdown.signal,
   };
 

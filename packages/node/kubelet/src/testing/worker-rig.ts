@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { applyPatch, type Container, kinds, mayRestart, type Node, type Pod, type PodSpec, patchTypes } from '@flotilla/api';
 import { defined, ManualClock, silentLogger } from '@flotilla/base';
-import { admittedPodSpec } from '@flotilla/client/internal/admitted-pod.js';
+import { admittedPodSpec } from '@flotilla/client/testing';
 import { crashLoopBackoff, statusRetry } from '../limits.js';
 import { backoffKey, containersOf, podUid } from '../pod-model/pod-state.js';
 import { RestartBackoff } from '../pod-model/restart-backoff.js';

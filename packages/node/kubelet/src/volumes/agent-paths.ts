@@ -1,8 +1,7 @@
 import { mkdir, rmdir, symlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { ignoreCodes } from '@flotilla/base';
-import { readMounts } from '@flotilla/runtimes';
-import { volumeAccess } from '@flotilla/runtimes/internal/volumes.js';
+import { readMounts, volumeAccess } from '@flotilla/runtimes';
 import type { SourcedVolume } from './claims.js';
 import { mountDirectory } from './mount-device.js';
 

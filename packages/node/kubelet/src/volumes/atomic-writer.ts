@@ -1,8 +1,7 @@
 import { chmod, lstat, mkdtemp, open, readdir, readlink, rename, symlink } from 'node:fs/promises';
 import { basename, dirname, join, normalize } from 'node:path';
 import { ignoreCodes } from '@flotilla/base';
-import { PinnedPath, removeEntry, walkTree } from '@flotilla/runtimes';
-import { applyFsGroup } from '@flotilla/runtimes/internal/volumes.js';
+import { applyFsGroup, PinnedPath, removeEntry, walkTree } from '@flotilla/runtimes';
 import { VolumeError, type VolumeFile } from './payload.js';
 
 const ignoreDamage = ignoreCodes('ENOENT', 'ENOTDIR', 'ELOOP', 'EINVAL', 'EACCES', 'EIO');

@@ -3,7 +3,7 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import type { Container, VolumeMount } from '@flotilla/api';
 import { errorMessage, ignoreCodes } from '@flotilla/base';
 import type { EnvEntry, Mount } from '@flotilla/runtimes';
-import { pinSubPath, volumeAccess } from '@flotilla/runtimes/internal/volumes.js';
+import { pinSubPath, volumeAccess } from '@flotilla/runtimes';
 import { expand } from '../pod-model/expansion.js';
 import type { NodeFeatures } from '../pod-model/unsupported-fields.js';
 import type { SourcedVolume } from './claims.js';

@@ -3,7 +3,7 @@ import { promisify } from 'node:util';
 import { sleep } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
 import type { ContainerStats, DiskUsage } from '@flotilla/runtimes';
-import { VolumeNotResponding, volumeAccess } from '@flotilla/runtimes/internal/volumes.js';
+import { VolumeNotResponding, volumeAccess } from '@flotilla/runtimes';
 import { measuredVolumeProbeMs } from '../limits.js';
 
 const run = promisify(execFile);

@@ -1,6 +1,6 @@
 import { quantityValue } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
-import { type FileSystemFacts, volumeAccess } from '@flotilla/runtimes/internal/volumes.js';
+import { type FileSystemFacts, volumeAccess } from '@flotilla/runtimes';
 import type { ClaimedVolumes } from './claims.js';
 import type { VolumeStats } from './csi/volume-stats.js';
 import type { StatsReader } from './stats-reader.js';

@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { runBounded } from '@flotilla/runtimes/internal/volumes.js';
+import { runBounded } from '@flotilla/runtimes';
 import { bindTimeoutMs } from '../limits.js';
 
 const run = promisify(execFile);

@@ -1,5 +1,5 @@
 import type { Pod } from '@flotilla/api';
-import { VolumeNotResponding, volumeAccess } from '@flotilla/runtimes/internal/volumes.js';
+import { VolumeNotResponding, volumeAccess } from '@flotilla/runtimes';
 import type { EventSink } from '../pod-model/event-sink.js';
 import { podUid } from '../pod-model/pod-state.js';
 

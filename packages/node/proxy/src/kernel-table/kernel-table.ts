@@ -1,5 +1,5 @@
 import { type Clock, type Logger, type SafeText, safe } from '@flotilla/base';
-import { TableStamp } from '@flotilla/system/internal/table-stamp.js';
+import { TableStamp } from '@flotilla/system';
 import { type RunCommand, script } from '../command.js';
 import { chainReleaseMs, rejectedRetryMs, tableCheckMs } from '../limits.js';
 import { findRejected } from './check-table.js';

@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
 import {
   addressAt,
+  ascending,
   type Cidr,
   cidrContains,
   cidrText,
@@ -14,7 +15,6 @@ import {
   type Subnet,
   subnetOf,
 } from '@flotilla/base';
-import { ascending } from '@flotilla/base/internal/ascending.js';
 
 export { familyOf, type IpFamily, isInCidr } from '@flotilla/base';
 

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { Socket } from 'node:dgram';
 import { familyOf, hostCidr, type Ip, type IpFamily, ipOf, isIpv4, type SafeText, safe, safeInteger } from '@flotilla/base';
-import { podLinkMac } from '@flotilla/system/internal/pod-link.js';
+import { podLinkMac } from '@flotilla/system';
 import { CommandError, type RunCommand, script } from '../command.js';
 import { commandTimeoutMs, probeLink, probeTimes } from '../limits.js';
 import { probePorts } from './packets.js';

@@ -1,5 +1,5 @@
 import type { Namespace, NetworkPolicy, NetworkPolicySpec, Pod } from '@flotilla/api';
-import { admittedPodSpec } from '@flotilla/client/internal/admitted-pod.js';
+import { admittedPodSpec } from '@flotilla/client/testing';
 import type { FlowLookups } from '../policies/allows-flow.js';
 import { podIps } from '../policies/pod-selectors.js';
 

@@ -1,5 +1,6 @@
 import { createSocket } from 'node:dgram';
 import {
+  isLost,
   isReady,
   type Node,
   resourceTypes,
@@ -8,7 +9,6 @@ import {
   WireguardTopology,
   wireguardAnnotation,
 } from '@flotilla/api';
-import { isLost } from '@flotilla/api/internal/lost-nodes.js';
 import { errorMessage, type Ip, parseIp, type Subnet, sleep } from '@flotilla/base';
 import type { ApiClient, Informer } from '@flotilla/client';
 import { hasCanary, hasWireguardDevice, wireguard } from '@flotilla/system';

@@ -1,5 +1,4 @@
-import { probeConditions } from '@flotilla/api';
-import { avoidanceReport } from '@flotilla/api/internal/lost-nodes.js';
+import { avoidanceReport, probeConditions } from '@flotilla/api';
 import { errorMessage, type Ip, isInCidr } from '@flotilla/base';
 import type { NodeProbeResult } from '@flotilla/system';
 import type { Echo } from '../avoidance/ask-pods.js';

@@ -14,9 +14,7 @@ import {
   safe,
   safeName,
 } from '@flotilla/base';
-import { isNoFlowDeleted, watchRuleDeletions } from '@flotilla/system';
-import { hostCommandLimit } from '@flotilla/system/internal/host-command.js';
-import { TableStamp } from '@flotilla/system/internal/table-stamp.js';
+import { hostCommandLimit, isNoFlowDeleted, TableStamp, watchRuleDeletions } from '@flotilla/system';
 import type { SandboxRecord } from '../local/sandbox-store.js';
 import { checkPod, families, fibProbe, type PodPorts, renderHostPorts } from './host-port-rules.js';
 import { LoopbackRouting } from './loopback-routing.js';

@@ -13,8 +13,7 @@ import {
   safeInteger,
   safeName,
 } from '@flotilla/base';
-import { type PodPath, readPodMtu } from '@flotilla/system';
-import { podLinkMac } from '@flotilla/system/internal/pod-link.js';
+import { type PodPath, podLinkMac, readPodMtu } from '@flotilla/system';
 import { ipBatch } from './ip.js';
 import { runProgram } from './run-program.js';
 

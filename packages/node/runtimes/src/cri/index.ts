@@ -1,4 +1,3 @@
-export * from './compat.js';
 export { CriNodeImages } from './node-images.js';
 export { openCri } from './open-cri.js';
 export { recordRuntime } from './stop-without-kubelet.js';

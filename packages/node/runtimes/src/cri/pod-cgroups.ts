@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readdirSync, rmdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import { errorMessage } from '@flotilla/base';
-import { hostCommandLimit } from '@flotilla/system/internal/host-command.js';
+import { hostCommandLimit } from '@flotilla/system';
 import {
   applyPodCgroup,
   type CgroupOwner,

@@ -1,8 +1,7 @@
 import { jsonText, type KubernetesObject, type Persisted, parseJson } from '@flotilla/api';
 import type { ValueCipher } from '@flotilla/apiserver/value-cipher';
 import { ConfigError, errorMessage } from '@flotilla/base';
-import { type KeyValue, type KeyValueStore, prefixEnd, usingReserve } from '@flotilla/store-client';
-import { readRange } from '@flotilla/store-client/internal/read-range.js';
+import { type KeyValue, type KeyValueStore, prefixEnd, readRange, usingReserve } from '@flotilla/store-client';
 import { pageItems } from '../limits.js';
 import { nextPageLimit } from './page-limit.js';
 

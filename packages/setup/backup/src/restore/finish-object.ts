@@ -2,13 +2,13 @@
 // patch restores the field managers. Until then, the restore's own entry marks the object as unfinished, for the next run.
 import {
   equalJson,
+  handOverFields,
   hasReason,
   ignoreNotFound,
   type ManagedFieldsEntry,
   type OwnerReference,
   type Persisted,
 } from '@flotilla/api';
-import { handOverFields } from '@flotilla/api/internal/hand-over.js';
 import { writeAttemptsMax } from '../limits.js';
 import { restoreJobResult } from './finished-jobs.js';
 import type { RestoreItem } from './live-objects.js';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { settingsAnnotations } from '@flotilla/api/internal/settings.js';
+import { settingsAnnotations } from '@flotilla/api';
 import { StateDir } from '@flotilla/cluster';
 import { sampleBackup, streamOf, temporaryDirectory } from '../testing/fixtures.js';
 import { prepareRestore } from './prepare-restore.js';

@@ -1,7 +1,6 @@
-import { equalJson, type Node, parseJson } from '@flotilla/api';
-import { settingsReportOf } from '@flotilla/api/internal/settings.js';
+import { equalJson, type Node, parseJson, settingsReportOf } from '@flotilla/api';
 import { shellWords } from '@flotilla/base';
-import { flagSections, isCopiedFile } from '@flotilla/cluster/internal/settings.js';
+import { flagSections, isCopiedFile } from '@flotilla/cluster';
 import type { SavedEntry } from '../access/registry.js';
 import type { Manifest } from '../archive/format.js';
 import { readJsonLines } from '../archive/json-lines.js';

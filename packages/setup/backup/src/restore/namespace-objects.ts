@@ -6,12 +6,12 @@ import {
   type PersistentVolumeClaim,
   type Pod,
   podIsTerminal,
+  rootCaConfigMapName,
   type Secret,
   type Service,
   type ServiceAccount,
   type StatefulSet,
 } from '@flotilla/api';
-import { rootCaConfigMapName } from '@flotilla/api/internal/root-ca.js';
 import { SetMap } from '@flotilla/base';
 import { isFinishedJob } from './finished-jobs.js';
 import { isRecreated, unscheduled } from './pods.js';

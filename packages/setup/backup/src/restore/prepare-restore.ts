@@ -1,12 +1,17 @@
 import { copyFileSync, mkdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { ConfigError } from '@flotilla/base';
-import { backupFiles, keepsCidrs, type SavedCluster, type StateDir, writePrivate } from '@flotilla/cluster';
-import { refuseMissingDisks, surveyState } from '@flotilla/cluster/internal/disks.js';
+import {
+  backupFiles,
+  keepsCidrs,
+  refuseMissingDisks,
+  type SavedCluster,
+  type StateDir,
+  surveyState,
+  writePrivate,
+} from '@flotilla/cluster';
 import { systemClock } from '@flotilla/process';
-import { pathExists } from '@flotilla/system';
-import { scratchName } from '@flotilla/system/internal/own-disk.js';
-import { withTemporary } from '@flotilla/system/internal/with-temporary.js';
+import { pathExists, scratchName, withTemporary } from '@flotilla/system';
 import { encryptionConfigOf } from '../access/control-plane.js';
 import { encryptionConfigName, type Keys, writeKeys } from '../access/keys.js';
 import type { SavedEntry } from '../access/registry.js';

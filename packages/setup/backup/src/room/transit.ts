@@ -1,9 +1,8 @@
 import { mkdir, mkdtemp, stat, statfs } from 'node:fs/promises';
 import { type DiskSpace, defaultReserve, missingSpace, noSpace, StatusError, spareSpace } from '@flotilla/api';
 import { isTransientError } from '@flotilla/client';
-import { removeAbandonedArchives, transitPrefix } from '@flotilla/cluster';
-import { scratchDirectory } from '@flotilla/cluster/internal/disks.js';
-import { withTemporary } from '@flotilla/system/internal/with-temporary.js';
+import { removeAbandonedArchives, scratchDirectory, transitPrefix } from '@flotilla/cluster';
+import { withTemporary } from '@flotilla/system';
 import type { ControlPlane } from '../access/control-plane.js';
 import { guardWrites, type WriteGuard } from '../write-guard.js';
 import { nodeRoom } from './node-room.js';

@@ -2,12 +2,12 @@ import {
   backupAnnotations,
   backupChecksOf,
   backupScheduleLabel,
+  controlPlaneLabel,
   hasReason,
   ignoreNotFound,
   isReady,
   resourceTypes,
 } from '@flotilla/api';
-import { controlPlaneLabel } from '@flotilla/api/internal/nodes.js';
 import { errorMessage, sleep } from '@flotilla/base';
 import { type ControlPlane, encryptionConfigOf } from '../access/control-plane.js';
 import { readKeys } from '../access/keys.js';

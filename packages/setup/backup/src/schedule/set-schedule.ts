@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { backupChecksOf, ignoreNotFound, isReady, resourceTypes } from '@flotilla/api';
-import { controlPlaneLabel } from '@flotilla/api/internal/nodes.js';
+import { backupChecksOf, controlPlaneLabel, ignoreNotFound, isReady, resourceTypes } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
 import { type ControlPlane, encryptionConfigOf, requireRunning } from '../access/control-plane.js';
 import { readKeys } from '../access/keys.js';

@@ -1,7 +1,7 @@
 import { Agent as HttpAgent, get as httpGet } from 'node:http';
 import { Agent as HttpsAgent, get as httpsGet } from 'node:https';
 import { createSecureContext, type SecureContext } from 'node:tls';
-import { respondsOk } from '@flotilla/system/internal/http-probe.js';
+import { respondsOk } from '@flotilla/system';
 import type { AddonService } from './catalog.js';
 import type { Member } from './endpoint-objects.js';
 import { probeTimeoutMs } from './limits.js';

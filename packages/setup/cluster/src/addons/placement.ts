@@ -1,6 +1,13 @@
 import { isIPv4 } from 'node:net';
-import { gatewayIdentity, isReady, type Node, type Persisted, resourceTypes } from '@flotilla/api';
-import { internalAddresses, isControlPlane as isLabelledControlPlane } from '@flotilla/api/internal/nodes.js';
+import {
+  gatewayIdentity,
+  internalAddresses,
+  isControlPlane as isLabelledControlPlane,
+  isReady,
+  type Node,
+  type Persisted,
+  resourceTypes,
+} from '@flotilla/api';
 import { type Clock, compareText } from '@flotilla/base';
 import type { InformerFactory } from '@flotilla/client';
 import { flotillaVersionIn, isOlderVersion } from '@flotilla/process';

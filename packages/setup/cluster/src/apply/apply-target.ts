@@ -1,6 +1,14 @@
-import { definitions, equalJson, hasReason, isRecord, type KubernetesObject, type Persisted } from '@flotilla/api';
-import { threeWayPatch, withoutNulls } from '@flotilla/api/internal/apply.js';
-import { mistypedValues } from '@flotilla/api/internal/mistyped-values.js';
+import {
+  definitions,
+  equalJson,
+  hasReason,
+  isRecord,
+  type KubernetesObject,
+  type Persisted,
+  threeWayPatch,
+  withoutNulls,
+} from '@flotilla/api';
+import { mistypedValues } from '@flotilla/api/mistyped-values';
 import type { ApiClient } from '@flotilla/client';
 import { ConfigError } from '@flotilla/process';
 import { appliedEarlier, lastAppliedAnnotation, withLastApplied } from './last-applied.js';

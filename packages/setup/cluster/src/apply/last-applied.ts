@@ -1,5 +1,4 @@
-import { goJson, isRecord, type KubernetesObject, readJson } from '@flotilla/api';
-import { withSortedKeys } from '@flotilla/api/internal/apply.js';
+import { goJson, isRecord, type KubernetesObject, readJson, withSortedKeys } from '@flotilla/api';
 import { serverSideApplied } from './server-side-applied.js';
 
 export const lastAppliedAnnotation = 'kubectl.kubernetes.io/last-applied-configuration';

@@ -1,5 +1,4 @@
-import { mountsName } from '@flotilla/system/internal/mount-record.js';
-import { scratchName } from '@flotilla/system/internal/own-disk.js';
+import { mountsName, scratchName } from '@flotilla/system';
 
 /** A directory of the state that its owner may put on a disk of its own. */
 export interface Layout {

@@ -1,9 +1,17 @@
 import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { ConfigError } from '@flotilla/base';
-import { pathExists, readUnlessMissing, writeFileAtomic } from '@flotilla/system';
-import { mountsName, unmounted, unmountedProblem } from '@flotilla/system/internal/mount-record.js';
-import { danglingLinkProblem, isWithin, mountPoints } from '@flotilla/system/internal/own-disk.js';
+import {
+  danglingLinkProblem,
+  isWithin,
+  mountPoints,
+  mountsName,
+  pathExists,
+  readUnlessMissing,
+  unmounted,
+  unmountedProblem,
+  writeFileAtomic,
+} from '@flotilla/system';
 import type { StateDir } from '../state-dir.js';
 import { surveyState } from './survey.js';
 

@@ -1,7 +1,6 @@
 import { readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { pathExists } from '@flotilla/system';
-import { isOnOwnDisk, isOwnVolume, mountPoints, scratchName } from '@flotilla/system/internal/own-disk.js';
+import { isOnOwnDisk, isOwnVolume, mountPoints, pathExists, scratchName } from '@flotilla/system';
 import { keptName, type Layout, stateLayout } from './layout.js';
 
 export interface StateEntry {

@@ -1,5 +1,5 @@
 import { isRecord, type KubernetesObject } from '@flotilla/api';
-import { mistypedValues } from '@flotilla/api/internal/mistyped-values.js';
+import { mistypedValues } from '@flotilla/api/mistyped-values';
 import { ConfigError } from '@flotilla/base';
 import { fieldAt, recordAt } from '../objects.js';
 

@@ -1,5 +1,5 @@
 import { type KubernetesObject, resourceTypes } from '@flotilla/api';
-import type { Target } from '@flotilla/cluster/internal/apply.js';
+import type { Target } from '@flotilla/cluster';
 import { fieldAt, kindOf, type Named, textAt } from '../objects.js';
 import { ignoreForbidden, type Session } from '../session.js';
 

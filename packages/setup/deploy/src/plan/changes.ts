@@ -1,5 +1,5 @@
 import { equalJson, isRecord, type KubernetesObject, readJson } from '@flotilla/api';
-import { lastAppliedAnnotation } from '@flotilla/cluster/internal/apply.js';
+import { lastAppliedAnnotation } from '@flotilla/cluster';
 import { annotationOf, fieldAt, recordAt } from '../objects.js';
 import { checksumKeyAnnotation, checksumsAnnotation } from './checksums.js';
 import { earlierRevisionAnnotation } from './way-back.js';

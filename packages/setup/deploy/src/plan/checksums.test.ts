@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Target } from '@flotilla/cluster/internal/apply.js';
+import type { Target } from '@flotilla/cluster';
 import { fieldAt, withAnnotation } from '../objects.js';
 import { target, withPodSpec } from '../testing/objects.js';
 import { checksumKeyAnnotation, isTracked, withChecksums } from './checksums.js';

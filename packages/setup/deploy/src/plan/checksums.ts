@@ -1,6 +1,6 @@
 import { createHmac } from 'node:crypto';
 import { type KubernetesObject, withSortedKeys } from '@flotilla/api';
-import type { Target } from '@flotilla/cluster/internal/apply.js';
+import type { Target } from '@flotilla/cluster';
 import { annotationOf, kindOf, type Named, podSpecOf, recordAt, shortName, textAt, withField } from '../objects.js';
 import { referenceName, referencesOf } from './references.js';
 

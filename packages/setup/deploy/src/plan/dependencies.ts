@@ -1,5 +1,5 @@
 import { definitions, hasReason, type KubernetesObject, resourceTypes } from '@flotilla/api';
-import type { Target } from '@flotilla/cluster/internal/apply.js';
+import type { Target } from '@flotilla/cluster';
 import { identityOf, kindOf, listAt, type Named, nameIn, podSpecOf, recordAt, textAt } from '../objects.js';
 import { readLive } from '../session.js';
 import type { Checks } from './dry-run.js';

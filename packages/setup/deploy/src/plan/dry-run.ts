@@ -1,6 +1,6 @@
 import { hasReason, type KubernetesObject, StatusError } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
-import { applyTarget, type Target } from '@flotilla/cluster/internal/apply.js';
+import { applyTarget, type Target } from '@flotilla/cluster';
 import { kindOf, nameIn, withField } from '../objects.js';
 import { ignoreForbidden, type Session } from '../session.js';
 import { typeDefinedBy } from './targets.js';

@@ -1,5 +1,5 @@
 import { canonicalQuantity } from '@flotilla/api';
-import { correctedMemoryLimit } from '@flotilla/why/internal/memory-unit.js';
+import { correctedMemoryLimit } from '@flotilla/why';
 import { fieldAt, listAt, podSpecOf, shortName, textAt } from '../objects.js';
 import type { Step } from './step.js';
 

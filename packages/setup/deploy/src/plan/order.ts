@@ -1,5 +1,5 @@
 import { ConfigError } from '@flotilla/base';
-import type { Target } from '@flotilla/cluster/internal/apply.js';
+import type { Target } from '@flotilla/cluster';
 import { identityOf, kindOf, shortName } from '../objects.js';
 
 /** The kinds that are applied first, group by group, because pods need them, or because they affect only later pods. */

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { hasReason, type Job, type KubernetesObject, type Persisted } from '@flotilla/api';
-import type { Target } from '@flotilla/cluster/internal/apply.js';
+import type { Target } from '@flotilla/cluster';
 import { annotationOf, fieldAt, isWorkload, kindOf, nameIn, rollingKinds, shortName, withAnnotation } from '../objects.js';
 import { observe } from '../wait/observe.js';
 import { jobState } from '../wait/readiness.js';

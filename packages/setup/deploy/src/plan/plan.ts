@@ -1,7 +1,7 @@
 import { hasReason, type Job, type Persisted, StatusError } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
 import { isTransientError } from '@flotilla/client';
-import type { Target } from '@flotilla/cluster/internal/apply.js';
+import type { Target } from '@flotilla/cluster';
 import { identityOf, isConfiguration, isJob, kindOf, nameIn } from '../objects.js';
 import { readLive, type Session } from '../session.js';
 import { checkDependencies, isCustom } from './dependencies.js';

@@ -1,5 +1,5 @@
 import type { KubernetesObject, Persisted } from '@flotilla/api';
-import type { Target } from '@flotilla/cluster/internal/apply.js';
+import type { Target } from '@flotilla/cluster';
 
 /** `replace` and `await` are for Jobs. */
 export type Action = 'create' | 'update' | 'replace' | 'await' | 'keep';

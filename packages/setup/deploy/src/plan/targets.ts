@@ -1,8 +1,7 @@
 import { type KubernetesObject, parseApiVersion, type ResourceNames, resourceTypes } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
-import { resourceMapper } from '@flotilla/cluster';
-import { type Manifest, type Target, targetOf } from '@flotilla/cluster/internal/apply.js';
+import { type Manifest, resourceMapper, type Target, targetOf } from '@flotilla/cluster';
 import { withEncodedData } from '../input/secret-data.js';
 import { isJob, isWorkload, kindOf, listAt, podSpecOf, textAt } from '../objects.js';
 import { inReleaseOrder } from './order.js';

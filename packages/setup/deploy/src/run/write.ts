@@ -1,7 +1,7 @@
 import { hasReason, ignoreNotFound, type Job, type Persisted, podIsTerminal } from '@flotilla/api';
 import { NotYet, ProgressDeadline, retry, waitFor } from '@flotilla/base';
 import { isTransientError } from '@flotilla/client';
-import { applyTarget } from '@flotilla/cluster/internal/apply.js';
+import { applyTarget } from '@flotilla/cluster';
 import { kindOf, type Named, nameIn } from '../objects.js';
 import type { Step } from '../plan/step.js';
 import { readLive, type Session } from '../session.js';

@@ -1,6 +1,6 @@
 import { definitions, type KubernetesObject, type Persisted } from '@flotilla/api';
 import { defined } from '@flotilla/base';
-import type { Target } from '@flotilla/cluster/internal/apply.js';
+import type { Target } from '@flotilla/cluster';
 
 export function stored(kind: string, fields: object = {}, metadata: object = {}): Persisted {
   const identity = {

@@ -2,8 +2,16 @@ import { createHmac, randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { type ConfigMap, hasReason, ignoreNotFound, type Node, type Persisted, resourceTypes, type Secret } from '@flotilla/api';
-import { controlPlaneLabel } from '@flotilla/api/internal/nodes.js';
+import {
+  type ConfigMap,
+  controlPlaneLabel,
+  hasReason,
+  ignoreNotFound,
+  type Node,
+  type Persisted,
+  resourceTypes,
+  type Secret,
+} from '@flotilla/api';
 import { type Clock, errorMessage } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import {

@@ -2,8 +2,14 @@ import { type Node, resourceTypes } from '@flotilla/api';
 import { type ApiClient, checkReady } from '@flotilla/client';
 import type { Host, StateDir } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
-import { ControlClient, lastLogLine, type ProcessStatus, processCause, processMilestones } from '@flotilla/supervisor';
-import { startupFailure } from '@flotilla/supervisor/internal/startup.js';
+import {
+  ControlClient,
+  lastLogLine,
+  type ProcessStatus,
+  processCause,
+  processMilestones,
+  startupFailure,
+} from '@flotilla/supervisor';
 import { connectTcp } from '@flotilla/system';
 import { controlPlaneWaitMs, discoveryTimeoutMs, nodeWaitMs } from '../waiting/limits.js';
 import { type ReportMilestone, waitFor } from '../waiting/wait-for.js';

@@ -1,4 +1,4 @@
-import { flagSections } from '@flotilla/cluster/internal/settings.js';
+import { flagSections } from '@flotilla/cluster';
 
 /** The fields whose values, or whose items, are text. */
 const textFields = `certSANs clusterName dnsDomain token certificateKey name description

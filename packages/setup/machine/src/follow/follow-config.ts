@@ -1,5 +1,4 @@
-import { type ConfigMap, ignoreNotFound, type Persisted, resourceTypes, StatusError } from '@flotilla/api';
-import { settingsAnnotations } from '@flotilla/api/internal/settings.js';
+import { type ConfigMap, ignoreNotFound, type Persisted, resourceTypes, StatusError, settingsAnnotations } from '@flotilla/api';
 import type { Logger } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { infoMap, settingsMap } from '../cluster/publish-cluster-config.js';

@@ -1,5 +1,4 @@
-import { type ConfigMap, isReady, type Node, resourceTypes } from '@flotilla/api';
-import { settingsReportOf } from '@flotilla/api/internal/settings.js';
+import { type ConfigMap, isReady, type Node, resourceTypes, settingsReportOf } from '@flotilla/api';
 import type { Clock, Logger } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import type { Machine, StateDir } from '@flotilla/cluster';

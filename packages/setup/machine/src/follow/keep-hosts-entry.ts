@@ -3,8 +3,7 @@ import { appendFileSync } from 'node:fs';
 import { isIPv4 } from 'node:net';
 import { join } from 'node:path';
 import { type Logger, sleep } from '@flotilla/base';
-import { type ClusterSettings, clusterOf, type Machine, type StateDir, splitEndpoint } from '@flotilla/cluster';
-import { isLocalName } from '@flotilla/cluster/internal/local-name.js';
+import { type ClusterSettings, clusterOf, isLocalName, type Machine, type StateDir, splitEndpoint } from '@flotilla/cluster';
 import { systemClock } from '@flotilla/process';
 import { pathExists, readUnlessMissing, writeFileAtomic } from '@flotilla/system';
 import {

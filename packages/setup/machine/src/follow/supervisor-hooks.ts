@@ -1,6 +1,6 @@
 import type { Logger } from '@flotilla/base';
 import type { Machine, StateDir, StoreHost } from '@flotilla/cluster';
-import { completeKeyPairs } from '@flotilla/cluster/internal/key-pairs.js';
+import { completeKeyPairs } from '@flotilla/cluster';
 import type { MachineHooks } from '@flotilla/supervisor';
 import { hasGatewayCredentials } from '../credentials/certificates/gateway-credentials.js';
 import { proxyHasOwnIdentity } from '../credentials/certificates/proxy-credentials.js';

@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import {
   clusterOf,
+  copiedFilePath,
+  copiedFilesDirectory,
   kubeletConfigFile,
   type Machine,
   machineProcesses,
@@ -11,7 +13,6 @@ import {
   type StateDir,
   writePrivate,
 } from '@flotilla/cluster';
-import { copiedFilePath, copiedFilesDirectory } from '@flotilla/cluster/internal/settings.js';
 import { stopProcesses } from '@flotilla/supervisor';
 import { pathExists } from '@flotilla/system';
 import { stopService } from './service.js';

@@ -1,8 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
-import { shellQuote } from '@flotilla/cluster';
-import { isLocalName } from '@flotilla/cluster/internal/local-name.js';
+import { isLocalName, shellQuote } from '@flotilla/cluster';
 import { pathExists } from '@flotilla/system';
 
 export const hostsFile = '/etc/hosts';

@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path';
 import type { StateDir } from '@flotilla/cluster';
-import { surveyState } from '@flotilla/cluster/internal/disks.js';
-import { isOnOwnDisk } from '@flotilla/system/internal/own-disk.js';
+import { surveyState } from '@flotilla/cluster';
+import { isOnOwnDisk } from '@flotilla/system';
 
 /** A repair of the store moves its whole directory aside, and later deletes it, unless that is a link or a mount point. */
 export function ownersFilesInStore(state: StateDir): string | undefined {

@@ -4,12 +4,12 @@ import {
   hasStoreMember,
   keepsCidrs,
   type Machine,
+  missingDisks,
   type ProcessSpec,
   type StateDir,
   staticPodPath,
   tryListen,
 } from '@flotilla/cluster';
-import { missingDisks } from '@flotilla/cluster/internal/disks.js';
 import { ConfigError } from '@flotilla/process';
 import { automaticRuntime, ControlClient, installCommand, isInstalled, isRoot, namespacesProblem } from '@flotilla/supervisor';
 import { ipv6Problem } from '@flotilla/system';

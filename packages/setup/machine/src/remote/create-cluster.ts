@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { errorMessage } from '@flotilla/base';
 import { refuseDowngrade, shellQuote } from '@flotilla/cluster';
 import { ConfigError, flotillaVersion } from '@flotilla/process';
-import { withTemporary } from '@flotilla/system/internal/with-temporary.js';
+import { withTemporary } from '@flotilla/system';
 import { joinConfiguration } from '../cluster/join-command.js';
 import { type Archive, installedArchive } from '../distribution/archive.js';
 import { hostsEntryScript } from '../local/hosts-entry.js';

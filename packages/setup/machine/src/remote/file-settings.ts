@@ -1,7 +1,6 @@
 import { isAbsolute } from 'node:path';
 import type { ExternalStore } from '@flotilla/cluster';
-import { shellQuote } from '@flotilla/cluster';
-import { isCopiedFile } from '@flotilla/cluster/internal/settings.js';
+import { isCopiedFile, shellQuote } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { readSettings } from '../config/cluster-settings.js';
 import { parseConfig } from '../config/config-file.js';

@@ -1,5 +1,4 @@
-import type { Machine } from '@flotilla/cluster';
-import type { Assignment } from '@flotilla/cluster/internal/settings.js';
+import type { Assignment, Machine } from '@flotilla/cluster';
 import { eventualValues, type SettingsFacts, sharedValues } from './facts.js';
 import { machineValues, withAssignments } from './machine-values.js';
 import { type Change, entriesFor, sharedEntries } from './record.js';

@@ -3,12 +3,19 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { errorMessage } from '@flotilla/base';
-import { flagOf, kubeletConfigFile, type Machine, machineProcesses, type ProcessSpec, proxyConfigFile } from '@flotilla/cluster';
-import { ineffectiveSettings, standardPaths as paths } from '@flotilla/cluster/internal/own-flags.js';
-import { copiedFilePath } from '@flotilla/cluster/internal/settings.js';
-import { ConfigError, type Daemon } from '@flotilla/process';
-import { checkDaemon } from '@flotilla/process/internal/check-daemon.js';
-import { withTemporary } from '@flotilla/system/internal/with-temporary.js';
+import {
+  copiedFilePath,
+  flagOf,
+  ineffectiveSettings,
+  kubeletConfigFile,
+  type Machine,
+  machineProcesses,
+  type ProcessSpec,
+  standardPaths as paths,
+  proxyConfigFile,
+} from '@flotilla/cluster';
+import { ConfigError, checkDaemon, type Daemon } from '@flotilla/process';
+import { withTemporary } from '@flotilla/system';
 import { isFirstSetup } from './keep-settings.js';
 import { machineValues, withAssignments } from './machine-values.js';
 import { pathOf, valueText } from './values.js';

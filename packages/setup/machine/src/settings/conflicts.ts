@@ -1,5 +1,4 @@
-import { defaultDnsDomain, hasNodeLoadBalancer } from '@flotilla/cluster';
-import { isCopiedFile } from '@flotilla/cluster/internal/settings.js';
+import { defaultDnsDomain, hasNodeLoadBalancer, isCopiedFile } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { checkPool, parseSettings, writeSettings } from '../config/cluster-settings.js';
 import { settingsBytesMax } from '../waiting/limits.js';

@@ -1,4 +1,4 @@
-import { isCopiedFile } from '@flotilla/cluster/internal/settings.js';
+import { isCopiedFile } from '@flotilla/cluster';
 import { currentValues, eventualValues, type SettingsFacts, sharedValues } from './facts.js';
 import { takesFile } from './read-request.js';
 import { type Entry, entriesFor } from './record.js';

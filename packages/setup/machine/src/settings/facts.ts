@@ -1,5 +1,4 @@
-import { isReady, type Node, resourceTypes } from '@flotilla/api';
-import { type SettingsReport, settingsReportOf } from '@flotilla/api/internal/settings.js';
+import { isReady, type Node, resourceTypes, type SettingsReport, settingsReportOf } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import type { ClusterSettings, StateDir } from '@flotilla/cluster';
 import { internalAddress, isControlPlane, isRetired, runsFlotilla } from '@flotilla/operations';

@@ -1,5 +1,4 @@
-import type { Machine } from '@flotilla/cluster';
-import type { Assignment } from '@flotilla/cluster/internal/settings.js';
+import type { Assignment, Machine } from '@flotilla/cluster';
 import { recordingLine } from './describe-change.js';
 import { machineValues } from './machine-values.js';
 import { emptyRecord, type SettingsRecord, sharedAssignments } from './record.js';

@@ -1,6 +1,5 @@
 import type { ClusterSettings } from '@flotilla/cluster';
-import { controlPlaneTaint, type Machine } from '@flotilla/cluster';
-import { type Assignment, isCopiedFile } from '@flotilla/cluster/internal/settings.js';
+import { type Assignment, controlPlaneTaint, isCopiedFile, type Machine } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import type { MachineFlags, MachineOptions } from './machine-options.js';
 import { clusterValues, flagAssignments, machineValues, withAssignments } from './machine-values.js';

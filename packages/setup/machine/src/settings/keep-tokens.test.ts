@@ -2,8 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Machine, machineProcesses } from '@flotilla/cluster';
-import { tokenRulesOf } from '@flotilla/cluster/internal/own-flags.js';
+import { type Machine, machineProcesses, tokenRulesOf } from '@flotilla/cluster';
 import { testMachine } from '../testing/test-machine.js';
 import { tokenSteps } from './keep-tokens.js';
 import { withAssignments } from './machine-values.js';

@@ -1,6 +1,5 @@
-import { type Machine, machineProcesses } from '@flotilla/cluster';
-import { acceptedFlags, standardPaths, tokenRulesOf } from '@flotilla/cluster/internal/own-flags.js';
-import type { Assignment } from '@flotilla/cluster/internal/settings.js';
+import type { Assignment } from '@flotilla/cluster';
+import { acceptedFlags, type Machine, machineProcesses, standardPaths, tokenRulesOf } from '@flotilla/cluster';
 import { machineValues } from './machine-values.js';
 import type { SettingsRequest } from './request.js';
 

@@ -1,5 +1,12 @@
-import { type AddonName, type ClusterSettings, controlPlaneTaint, type Machine } from '@flotilla/cluster';
-import { type Assignment, flagSections, isCopiedFile } from '@flotilla/cluster/internal/settings.js';
+import {
+  type AddonName,
+  type Assignment,
+  type ClusterSettings,
+  controlPlaneTaint,
+  flagSections,
+  isCopiedFile,
+  type Machine,
+} from '@flotilla/cluster';
 import { namedArgs } from '../config/cluster-settings.js';
 import { assign, assignmentsOf, difference, flatten, keyOf, nest, pathOf, sectionOf, type Values } from './values.js';
 

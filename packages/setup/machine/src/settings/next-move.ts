@@ -1,5 +1,4 @@
-import type { Machine } from '@flotilla/cluster';
-import type { Assignment, SettingsProgress } from '@flotilla/cluster/internal/settings.js';
+import type { Assignment, Machine, SettingsProgress } from '@flotilla/cluster';
 import { machineValues, withAssignments } from './machine-values.js';
 import { type Change, entriesFor, type SettingsRecord } from './record.js';
 import { difference } from './values.js';

@@ -1,5 +1,5 @@
+import type { PlannedStep } from '@flotilla/operations';
 import { type Plan, refuse, wait, waitStep } from '@flotilla/operations';
-import type { PlannedStep } from '@flotilla/operations/internal/runner.js';
 import { settingsTrial } from '../waiting/limits.js';
 import { failureText } from './checks/names.js';
 import { lagOf, type Member, type SettingsFacts } from './facts.js';

@@ -1,5 +1,5 @@
 import type { StateDir } from '@flotilla/cluster';
-import { isCopiedFile } from '@flotilla/cluster/internal/settings.js';
+import { isCopiedFile } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { stringifyYaml } from '@flotilla/yaml';
 import { connectAsAdmin, withClient } from '../cluster/api-clients.js';

@@ -1,5 +1,5 @@
 import { isAbsolute } from 'node:path';
-import { isCopiedFile } from '@flotilla/cluster/internal/settings.js';
+import { isCopiedFile } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { checkChange, checkFixed, refuseConflicts } from './conflicts.js';
 import { changeLines, recordingLine, remarks, replacedValues } from './describe-change.js';

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, resolve } from 'node:path';
 import { errorMessage } from '@flotilla/base';
-import { flagSections } from '@flotilla/cluster/internal/settings.js';
+import { flagSections } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { decodeYaml, parseConfigDocuments } from '@flotilla/yaml';
 import { checkEndpoint, givenCidrs, readSettings } from '../config/cluster-settings.js';

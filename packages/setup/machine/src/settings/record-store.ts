@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type ConfigMap, ignoreNotFound, resourceTypes, type Secret } from '@flotilla/api';
-import { settingsAnnotations } from '@flotilla/api/internal/settings.js';
+import { type ConfigMap, ignoreNotFound, resourceTypes, type Secret, settingsAnnotations } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import {
   applyAddons,

@@ -1,4 +1,4 @@
-import type { Assignment } from '@flotilla/cluster/internal/settings.js';
+import type { Assignment } from '@flotilla/cluster';
 import { appliesTo } from './values.js';
 
 /** A machine that takes over another's name does not get its settings, which may hold addresses. */

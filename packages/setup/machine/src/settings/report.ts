@@ -1,5 +1,4 @@
-import { type Node, resourceTypes } from '@flotilla/api';
-import { type SettingsReport, settingsAnnotations } from '@flotilla/api/internal/settings.js';
+import { type Node, resourceTypes, type SettingsReport, settingsAnnotations } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import type { Machine } from '@flotilla/cluster';
 import { machineValues } from './machine-values.js';

@@ -1,7 +1,6 @@
 import { isIP, isIPv4 } from 'node:net';
 import { isRecord } from '@flotilla/api';
-import { parseDisabledAddons } from '@flotilla/cluster';
-import { type Assignment, flagSections, isCopiedFile } from '@flotilla/cluster/internal/settings.js';
+import { type Assignment, flagSections, isCopiedFile, parseDisabledAddons } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { readRuntime } from './machine-options.js';
 import type { Origin } from './record.js';

@@ -1,6 +1,6 @@
 import { type Node, resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
-import { retryLostRaces } from '@flotilla/cluster/internal/addons.js';
+import { retryLostRaces } from '@flotilla/cluster';
 import { controlPlaneLabel } from '@flotilla/operations';
 
 const taint = { key: controlPlaneLabel, effect: 'NoSchedule' } as const;

@@ -1,9 +1,8 @@
 import { dirname, isAbsolute } from 'node:path';
 import { ignoreNotFound, resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
-import { type ClusterSettings, controlPlaneTaint, type Machine, type StateDir } from '@flotilla/cluster';
-import { retryLostRaces } from '@flotilla/cluster/internal/addons.js';
-import type { Assignment } from '@flotilla/cluster/internal/settings.js';
+import type { Assignment } from '@flotilla/cluster';
+import { type ClusterSettings, controlPlaneTaint, type Machine, retryLostRaces, type StateDir } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { ControlClient } from '@flotilla/supervisor';
 import {

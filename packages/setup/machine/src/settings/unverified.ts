@@ -1,4 +1,4 @@
-import type { Assignment } from '@flotilla/cluster/internal/settings.js';
+import type { Assignment } from '@flotilla/cluster';
 import { type Member, type SettingsFacts, sharedValues } from './facts.js';
 import { entriesFor, sharedAssignments } from './record.js';
 import { assignmentsOf, isSameValue, machineKeys } from './values.js';

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isRecord } from '@flotilla/api';
-import { type Assignment, isCopiedFile } from '@flotilla/cluster/internal/settings.js';
+import { type Assignment, isCopiedFile } from '@flotilla/cluster';
 
 /** Settings by their keys. A key is a path with dots, such as `kubelet.maxPods`; a dot within a name has a backslash before it. */
 export type Values = Readonly<Record<string, unknown>>;

@@ -10,7 +10,6 @@ import {
 import { ConfigError, defined, errorMessage } from '@flotilla/base';
 import type { Host } from '@flotilla/cluster';
 import type { Api } from '../cluster-journal.js';
-import { type CallerMove, moveByCaller } from '../compat.js';
 import { apiServerAddresses, isRetired, retirement } from '../node-state.js';
 import { OperationSubject } from '../operation-subject.js';
 import { type RoomAccess, RoomSurvey } from '../room.js';
@@ -51,8 +50,6 @@ export interface VolumeAccess {
 export interface RetireSite extends VolumeAccess {
   readonly self: string;
   readonly runId: string;
-  /** For programs written against release 0.5: their function holds, copies and switches the volumes in one step. */
-  readonly callerMove?: CallerMove;
   members(): Promise<RetireFacts['members']>;
   removeMember(member: Host & { readonly id?: string }): Promise<unknown>;
   endpoint(): Promise<RetireFacts['endpoint']>;
@@ -201,8 +198,7 @@ function actions(from: string, site: RetireSite, run: RunFacts): RetireActions {
       return wait(`the pods of ${from} to stop: ${remaining.join(', ')}`);
     },
 
-    hold: (volumes, to) => async (signal) => {
-      if (site.callerMove !== undefined) return moveByCaller(site.client, site.callerMove, { volumes, from, to }, signal);
+    hold: (volumes, to) => async () => {
       run.copies.clear();
       await change(volumes, (volume) => heldVolume(volume, { from, to, run: run.id }));
       return undefined;

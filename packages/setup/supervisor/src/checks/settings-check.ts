@@ -1,5 +1,5 @@
 import { shellWords } from '@flotilla/base';
-import { ineffectiveSettings } from '@flotilla/cluster/internal/own-flags.js';
+import { ineffectiveSettings } from '@flotilla/cluster';
 import type { Check, CheckContext } from './check.js';
 
 const settingsOf = ({ saved }: Pick<CheckContext, 'saved'>) =>

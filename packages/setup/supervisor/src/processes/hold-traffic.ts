@@ -1,6 +1,6 @@
 import { get } from 'node:http';
 import { flagOf, type ProcessSpec } from '@flotilla/cluster';
-import { respondsOk } from '@flotilla/system/internal/http-probe.js';
+import { respondsOk } from '@flotilla/system';
 import { holdMsMax, probeTimeoutMs } from '../limits.js';
 import { runTrial } from '../system/try-command.js';
 

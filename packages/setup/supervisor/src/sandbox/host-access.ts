@@ -3,8 +3,7 @@ import { chmodSync, chownSync, existsSync, mkdirSync, readdirSync, realpathSync,
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { errorMessage } from '@flotilla/base';
-import { isDiskFull } from '@flotilla/system';
-import { isOnOwnDisk, isWithin } from '@flotilla/system/internal/own-disk.js';
+import { isDiskFull, isOnOwnDisk, isWithin } from '@flotilla/system';
 import type { Problem } from '../system/problem.js';
 import { runTrial } from '../system/try-command.js';
 import { type OutputDirectory, statOf } from './named-paths.js';

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import type { Cancel, Logger } from '@flotilla/base';
 import { checkoutRoot, flotillaCommand, type ProcessSpec, type StateDir } from '@flotilla/cluster';
 import { type FileWatch, filePollIntervalMs, type SandboxPlan, sandboxEnvironment, watchFiles } from '@flotilla/process';
-import { isWithin } from '@flotilla/system/internal/own-disk.js';
+import { isWithin } from '@flotilla/system';
 import type { CheckResult, Problem } from '../system/problem.js';
 import { runTrial } from '../system/try-command.js';
 import { type DaemonUser, daemonUser } from './daemon-users.js';

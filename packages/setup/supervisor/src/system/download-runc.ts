@@ -2,8 +2,7 @@ import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { writeFileAtomic } from '@flotilla/system';
-import { withTemporary } from '@flotilla/system/internal/with-temporary.js';
+import { withTemporary, writeFileAtomic } from '@flotilla/system';
 import { isInstalled } from './unshare-flags.js';
 
 const stepTimeoutMs = 120_000;

@@ -1,5 +1,4 @@
-import { type Pod, resourceTypes } from '@flotilla/api';
-import { substitutedUid } from '@flotilla/api/internal/lost-nodes.js';
+import { type Pod, resourceTypes, substitutedUid } from '@flotilla/api';
 import type { StoredObjects } from './stored-objects.js';
 
 /** What a site suffered in one run. */

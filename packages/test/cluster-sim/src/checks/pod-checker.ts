@@ -1,5 +1,5 @@
 import type { Container, Persisted, Pod } from '@flotilla/api';
-import { substitutedUid } from '@flotilla/api/internal/lost-nodes.js';
+import { substitutedUid } from '@flotilla/api';
 import { podCondition, podIsReady, podIsTerminal } from '@flotilla/controller-kit';
 import type { HollowDisk } from '@flotilla/kubelet/embedded';
 import type { ScriptedRuntime } from '@flotilla/kubelet/scripted-runtime';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { relative } from 'node:path';
-import { surveyState } from '@flotilla/cluster/internal/disks.js';
+import { surveyState } from '@flotilla/cluster';
 
 /**
  * What an owner, or a test in that role, puts into a state directory. `kubelet` is the default directory of a kubelet that is

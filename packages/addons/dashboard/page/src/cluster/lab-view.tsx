@@ -1,4 +1,4 @@
-import { mebibytesText } from '@flotilla/base/internal/byte-sizes.js';
+import { mebibytesText } from '@flotilla/base';
 import { TableHead } from '../tables/table-head.js';
 import { HostActions, ProcessActions, UndoButton, useLab } from './lab.js';
 import { processState } from './map-model.js';

@@ -1,5 +1,5 @@
 import { parseQuantity } from '@flotilla/api';
-import { mebibytesQuantity } from '@flotilla/base/internal/byte-sizes.js';
+import { mebibytesQuantity } from '@flotilla/base';
 import { useMemo } from 'preact/hooks';
 import type { ObjectMeta } from '../api/api.js';
 import { usePoll } from '../api/use-poll.js';

@@ -1,4 +1,4 @@
-import { binarySizeText } from '@flotilla/base/internal/byte-sizes.js';
+import { binarySizeText } from '@flotilla/base';
 import { signal } from '@preact/signals';
 import { useState } from 'preact/hooks';
 

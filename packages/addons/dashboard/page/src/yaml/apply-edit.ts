@@ -38,7 +38,7 @@ export async function applyEdit({ path, base, text, dryRun }: Edit, call: typeof
   if (typeof edited !== 'object' || edited === null || Array.isArray(edited))
     throw new Error('The document must be a YAML mapping with apiVersion, kind and metadata.');
 
-  const { mistypedValues } = await import('@flotilla/api/internal/mistyped-values.js');
+  const { mistypedValues } = await import('@flotilla/api/mistyped-values');
   const mistake = mistypedValues(edited);
   if (mistake !== undefined) throw new Error(mistake);
 

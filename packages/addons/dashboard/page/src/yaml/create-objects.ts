@@ -24,7 +24,7 @@ export async function createObjects(
   { text, namespace, dryRun }: CreateRequest,
   { call, findResource }: CreateDeps,
 ): Promise<readonly CreateResult[]> {
-  const { mistypedValues } = await import('@flotilla/api/internal/mistyped-values.js');
+  const { mistypedValues } = await import('@flotilla/api/mistyped-values');
   const results: CreateResult[] = [];
   for (const body of await parseObjects(text)) {
     const { apiVersion, kind, metadata } = body;

@@ -1,5 +1,5 @@
 import { type KubernetesObject, type PodSpec, type ResourceType, workloadTypes } from '@flotilla/api';
-import { podSpecOf } from '@flotilla/deploy/internal/index.js';
+import { podSpecOf } from '@flotilla/deploy';
 
 /** How a release names an image. */
 export interface Pin {

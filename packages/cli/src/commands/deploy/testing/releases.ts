@@ -1,7 +1,7 @@
 import type { KubernetesObject } from '@flotilla/api';
 import { type Clock, silentLogger } from '@flotilla/base';
 import { ApiClient, loadKubeconfig } from '@flotilla/client';
-import { release, restart, rollBack, type SessionOptions } from '@flotilla/deploy/internal/index.js';
+import { release, restart, rollBack, type SessionOptions } from '@flotilla/deploy';
 import { systemClock, systemRandom } from '@flotilla/process';
 import type { TestCluster } from '@flotilla/test-cluster';
 

@@ -1,5 +1,5 @@
 import { BlockList, isIP, isIPv6 } from 'node:net';
-import { lookupHost } from '@flotilla/system/internal/lookup-host.js';
+import { lookupHost } from '@flotilla/system';
 
 const loopback = blockListOf('127.0.0.0/8', '::1/128');
 const unspecified = blockListOf('0.0.0.0/32', '::/128');

@@ -3,17 +3,15 @@ import {
   gatewayControllerName,
   type Ingress,
   type IngressClass,
+  ingressTlsSecrets,
   type KubernetesObject,
   type LabelSelector,
-  type Persisted,
-} from '@flotilla/api';
-import {
-  ingressTlsSecrets,
   listenerTlsSecrets,
+  type Persisted,
   servedIngresses,
   type TlsListener,
   type TlsSecret,
-} from '@flotilla/api/internal/acme-selection.js';
+} from '@flotilla/api';
 import { joinKey, keyOf } from '@flotilla/client';
 import { type HostClaim, hostClaim, ingressHostClaims, isChallengePath } from '@flotilla/controller-kit';
 

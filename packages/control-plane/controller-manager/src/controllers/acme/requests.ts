@@ -1,5 +1,5 @@
 import type { Persisted } from '@flotilla/api';
-import { optsOutOfAcme } from '@flotilla/api/internal/acme-selection.js';
+import { optsOutOfAcme } from '@flotilla/api';
 import { joinKey } from '@flotilla/client';
 import { assignHostCommand, type HostnameOwners } from '@flotilla/controller-kit';
 import { AcmeError } from './acme-error.js';

@@ -1,6 +1,12 @@
 import { X509Certificate } from 'node:crypto';
-import { currentCertificateAnnotation, gatewayIdentity, type Node, proxyIdentity, resourceTypes } from '@flotilla/api';
-import { isControlPlane } from '@flotilla/api/internal/nodes.js';
+import {
+  currentCertificateAnnotation,
+  gatewayIdentity,
+  isControlPlane,
+  type Node,
+  proxyIdentity,
+  resourceTypes,
+} from '@flotilla/api';
 import type { ApiClient, ObjectReader } from '@flotilla/client';
 import { done, matching, type ReconcileResult } from '@flotilla/controller-kit';
 import { certificatesIn } from '@flotilla/process';

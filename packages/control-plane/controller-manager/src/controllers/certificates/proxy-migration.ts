@@ -1,5 +1,4 @@
-import { type ClusterRoleBinding, equalJson, type Node, proxyIdentity, resourceTypes } from '@flotilla/api';
-import { isControlPlane } from '@flotilla/api/internal/nodes.js';
+import { type ClusterRoleBinding, equalJson, isControlPlane, type Node, proxyIdentity, resourceTypes } from '@flotilla/api';
 import { done, matching } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { unlessNotFound } from '../../shared/not-found.js';

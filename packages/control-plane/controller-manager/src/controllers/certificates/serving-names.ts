@@ -1,6 +1,5 @@
 import { isIP } from 'node:net';
-import { type Node, reservedNameReason, type Service } from '@flotilla/api';
-import { isControlPlane } from '@flotilla/api/internal/nodes.js';
+import { isControlPlane, type Node, reservedNameReason, type Service } from '@flotilla/api';
 import { isServedOnNodes } from '@flotilla/client';
 import { HostSet } from './host-set.js';
 import type { ParsedCsr } from './signer-rules.js';

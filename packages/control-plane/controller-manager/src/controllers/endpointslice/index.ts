@@ -1,5 +1,4 @@
-import { type Endpoints, type Node, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
-import { isLost } from '@flotilla/api/internal/lost-nodes.js';
+import { type Endpoints, isLost, type Node, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
 import { byNodeName, keyOf, nodeNameIndex } from '@flotilla/client';
 import { changed, combineRunnables, type EventHandler, ownKey, type Runnable } from '@flotilla/controller-kit';
 import type { Controller, ControllerContext } from '../../controller.js';

@@ -2,13 +2,13 @@ import {
   type EndpointSlice,
   type Endpoints,
   hasReason,
+  isLost,
   type Node,
   type Persisted,
   type Pod,
   type Service,
   StatusError,
 } from '@flotilla/api';
-import { isLost } from '@flotilla/api/internal/lost-nodes.js';
 import { errorMessage } from '@flotilla/base';
 import { joinKey, type ObjectReader, type ResourceClient } from '@flotilla/client';
 import { done, type EventRecorder, isNamespaceTerminating, type ReconcileResult, tryEach } from '@flotilla/controller-kit';

@@ -1,5 +1,4 @@
-import { type Endpoint, isReady, type Node, quantityMilliValue } from '@flotilla/api';
-import { controlPlaneLabel } from '@flotilla/api/internal/nodes.js';
+import { controlPlaneLabel, type Endpoint, isReady, type Node, quantityMilliValue } from '@flotilla/api';
 import { zoneOf } from './topology.js';
 
 /** Each zone's share of the allocatable CPU. The shares add up to 1. */

@@ -1,5 +1,4 @@
-import { hasReason, type Node, type Persisted, resourceTypes, StatusError } from '@flotilla/api';
-import { internalIps } from '@flotilla/api/internal/nodes.js';
+import { hasReason, internalIps, type Node, type Persisted, resourceTypes, StatusError } from '@flotilla/api';
 import { type Clock, cidrOf, familyOf, type IpFamily, ofFamily } from '@flotilla/base';
 import type { ObjectReader, ResourceClient } from '@flotilla/client';
 import { done, type EventRecorder, matching, type ReconcileResult } from '@flotilla/controller-kit';

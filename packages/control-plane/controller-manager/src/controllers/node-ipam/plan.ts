@@ -1,5 +1,5 @@
 import type { Node } from '@flotilla/api';
-import { internalIps } from '@flotilla/api/internal/nodes.js';
+import { internalIps } from '@flotilla/api';
 import { type Cidr, cidrOf, cidrSize, cidrsOverlap, cidrText, networkOf, parseAddress } from '@flotilla/base';
 
 export interface CidrRequest {

@@ -1,6 +1,13 @@
-import { equalJson, isReady, type Lease, type Node, type Persisted, resourceTypes } from '@flotilla/api';
-import { lostConditionOf } from '@flotilla/api/internal/lost-nodes.js';
-import { nodeLeaseNamespace } from '@flotilla/api/internal/nodes.js';
+import {
+  equalJson,
+  isReady,
+  type Lease,
+  lostConditionOf,
+  type Node,
+  nodeLeaseNamespace,
+  type Persisted,
+  resourceTypes,
+} from '@flotilla/api';
 import { byNodeName, keyOf, nodeNameIndex } from '@flotilla/client';
 import { keepsLegacy, only } from '@flotilla/controller-kit';
 import { connectTcp } from '@flotilla/system';

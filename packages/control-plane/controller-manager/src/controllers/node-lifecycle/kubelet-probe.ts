@@ -1,5 +1,12 @@
-import { type Lease, type Node, type NodeCondition, type Persisted, probeConditions } from '@flotilla/api';
-import { internalAddresses, nodeLeaseNamespace } from '@flotilla/api/internal/nodes.js';
+import {
+  internalAddresses,
+  type Lease,
+  type Node,
+  type NodeCondition,
+  nodeLeaseNamespace,
+  type Persisted,
+  probeConditions,
+} from '@flotilla/api';
 import { type Clock, joinHostPort, parseIp } from '@flotilla/base';
 import type { ObjectReader, ResourceClient } from '@flotilla/client';
 import { done, type EventRecorder, type ReconcileResult, timestamp } from '@flotilla/controller-kit';

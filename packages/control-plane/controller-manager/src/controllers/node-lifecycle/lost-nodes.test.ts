@@ -1,8 +1,17 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { type Event, isReady, kinds, microTimeText, type Node, type Pod } from '@flotilla/api';
-import { avoidanceReport, isLost, lostConditionOf } from '@flotilla/api/internal/lost-nodes.js';
-import { nodeLeaseNamespace } from '@flotilla/api/internal/nodes.js';
+import {
+  avoidanceReport,
+  type Event,
+  isLost,
+  isReady,
+  kinds,
+  lostConditionOf,
+  microTimeText,
+  type Node,
+  nodeLeaseNamespace,
+  type Pod,
+} from '@flotilla/api';
 import { FakeCluster } from '@flotilla/client/testing';
 import { podIsReady, timestamp } from '@flotilla/controller-kit';
 import { runControllers } from '../../manager.js';

@@ -1,5 +1,13 @@
-import { closeWatchers, isReady, type Node, type NodeCondition, type Persisted } from '@flotilla/api';
-import { isLost, lostCondition, silentNodes } from '@flotilla/api/internal/lost-nodes.js';
+import {
+  closeWatchers,
+  isLost,
+  isReady,
+  lostCondition,
+  type Node,
+  type NodeCondition,
+  type Persisted,
+  silentNodes,
+} from '@flotilla/api';
 import type { ObjectReader, ResourceClient } from '@flotilla/client';
 import { timestamp } from '@flotilla/controller-kit';
 import type { LeaseRenewals } from '../../shared/lease-renewals.js';

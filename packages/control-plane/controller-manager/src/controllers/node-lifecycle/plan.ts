@@ -1,5 +1,5 @@
 import type { Node, NodeCondition, Taint } from '@flotilla/api';
-import { isLost } from '@flotilla/api/internal/lost-nodes.js';
+import { isLost } from '@flotilla/api';
 import { timestamp } from '@flotilla/controller-kit';
 import { conditionTaints, notReadyTaint, taintsOf, unreachableTaint, unschedulableTaint } from '../../shared/taints.js';
 

@@ -1,8 +1,14 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { kinds, microTimeText, type Persisted } from '@flotilla/api';
-import { avoidanceReport, isLost, lostConditionOf } from '@flotilla/api/internal/lost-nodes.js';
-import { nodeLeaseNamespace } from '@flotilla/api/internal/nodes.js';
+import {
+  avoidanceReport,
+  isLost,
+  kinds,
+  lostConditionOf,
+  microTimeText,
+  nodeLeaseNamespace,
+  type Persisted,
+} from '@flotilla/api';
 import { ManualClock, silentLogger } from '@flotilla/base';
 import { byNodeName, nodeNameIndex } from '@flotilla/client';
 import { timestamp } from '@flotilla/controller-kit';

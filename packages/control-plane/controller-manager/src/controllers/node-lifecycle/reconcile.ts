@@ -1,15 +1,17 @@
 import {
   hasReason,
+  isLost,
   isReady,
   type Lease,
+  lostCondition,
+  lostConditionOf,
   type Node,
   type NodeCondition,
+  nodeLeaseNamespace,
   type Persisted,
   type Pod,
   type PodCondition,
 } from '@flotilla/api';
-import { isLost, lostCondition, lostConditionOf } from '@flotilla/api/internal/lost-nodes.js';
-import { nodeLeaseNamespace } from '@flotilla/api/internal/nodes.js';
 import type { Clock, Logger } from '@flotilla/base';
 import { nodeNameIndex, type ObjectReader, type ResourceClient } from '@flotilla/client';
 import {

@@ -6,7 +6,7 @@ import {
   measuredMemoryAnnotation,
   substituteAnnotation,
   substitutedUid,
-} from '@flotilla/api/internal/lost-nodes.js';
+} from '@flotilla/api';
 import { type Clock, errorMessage, type Random } from '@flotilla/base';
 import { keyOf, ownerUidIndex } from '@flotilla/client';
 import { controllerOf, type EventRecorder, podIsActive, podIsTerminal, tryEach, type WorkQueue } from '@flotilla/controller-kit';

@@ -1,5 +1,5 @@
 import type { Persisted, Pod, ReplicaSet, ReplicaSetSpec, ReplicaSetStatus } from '@flotilla/api';
-import { substitutedUid } from '@flotilla/api/internal/lost-nodes.js';
+import { substitutedUid } from '@flotilla/api';
 import { podIsReady } from '@flotilla/controller-kit';
 import { rankForDeletion } from '../../shared/pods/rank-for-deletion.js';
 import { onePerReplica, podsOf, type Replica, replicasOf } from '../../shared/pods/replicas.js';

@@ -5,13 +5,16 @@ import {
   type Deployment,
   type EndpointSlice,
   type Event,
+  fullNodesOf,
   kinds,
+  measuredMemoryOf,
+  noMemoryReason,
   type Persisted,
   type Pod,
   type PodDisruptionBudget,
   resourceTypes,
+  substitutedUid,
 } from '@flotilla/api';
-import { fullNodesOf, measuredMemoryOf, noMemoryReason, substitutedUid } from '@flotilla/api/internal/lost-nodes.js';
 import { timestamp } from '@flotilla/controller-kit';
 import { podMetrics } from '../../shared/pods/pod-metrics.js';
 import { notReadyTaint, unreachableTaint } from '../../shared/taints.js';

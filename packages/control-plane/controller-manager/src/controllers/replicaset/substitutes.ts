@@ -3,13 +3,14 @@ import {
   type Deployment,
   type Draft,
   inQuotaScopes,
+  isLost,
+  lostConditionOf,
   type Node,
   type Persisted,
   type Pod,
   quotaNamesOf,
   type ResourceQuota,
 } from '@flotilla/api';
-import { isLost, lostConditionOf } from '@flotilla/api/internal/lost-nodes.js';
 import { joinKey, namespaceIndex, type ObjectReader } from '@flotilla/client';
 import { controllerOf, msUntilAvailable, podIsReady } from '@flotilla/controller-kit';
 import { podsOf, type Replica } from '../../shared/pods/replicas.js';

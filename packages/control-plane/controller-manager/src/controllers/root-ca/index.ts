@@ -1,5 +1,4 @@
-import { equalJson, resourceTypes } from '@flotilla/api';
-import { rootCaConfigMapName } from '@flotilla/api/internal/root-ca.js';
+import { equalJson, resourceTypes, rootCaConfigMapName } from '@flotilla/api';
 import { defaultObjectController } from '../../shared/default-object.js';
 
 const description = 'kubernetes.io/description';

@@ -1,5 +1,5 @@
 import type { LoadBalancerIngress, Node, Persisted, Pod, Service } from '@flotilla/api';
-import { isLost } from '@flotilla/api/internal/lost-nodes.js';
+import { isLost } from '@flotilla/api';
 import { compareText, familyOf, isInCidr, isStandardAddress } from '@flotilla/base';
 import { keyOf, nodeLoadBalancer, portKey, portsHeldOnNodes, servesLoadBalancers } from '@flotilla/client';
 

@@ -1,5 +1,4 @@
-import { equalJson, type KubernetesObject, type Persisted, type Pod, type PodTemplateSpec } from '@flotilla/api';
-import { substitutedUid } from '@flotilla/api/internal/lost-nodes.js';
+import { equalJson, type KubernetesObject, type Persisted, type Pod, type PodTemplateSpec, substitutedUid } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
 import { keyOf } from '@flotilla/client';
 import { type EventRecorder, ownerKeyOf, podCondition, podIsTerminal } from '@flotilla/controller-kit';

@@ -1,5 +1,5 @@
 import type { Persisted, Pod } from '@flotilla/api';
-import { substitutedUid } from '@flotilla/api/internal/lost-nodes.js';
+import { substitutedUid } from '@flotilla/api';
 import { podCondition, podIsActive, podIsReady } from '@flotilla/controller-kit';
 
 /** A pod, and the additional pods that were started because its node was lost. Everything that counts pods counts them as one. */

@@ -1,5 +1,5 @@
 import type { Persisted, Pod, PodDisruptionBudget } from '@flotilla/api';
-import { isSubstitute } from '@flotilla/api/internal/lost-nodes.js';
+import { isSubstitute } from '@flotilla/api';
 import { type PodInfo, substitutePriority } from '../../cache/pod-info.js';
 import type { Snapshot } from '../../cache/snapshot.js';
 import { stateKey } from '../../framework/cycle-state.js';

@@ -1,5 +1,4 @@
-import { labelSelectorRequirements, matchesRequirements, type PodDisruptionBudget } from '@flotilla/api';
-import { isSubstitute } from '@flotilla/api/internal/lost-nodes.js';
+import { isSubstitute, labelSelectorRequirements, matchesRequirements, type PodDisruptionBudget } from '@flotilla/api';
 import type { NodeInfo } from '../../cache/node-info.js';
 import type { PodInfo } from '../../cache/pod-info.js';
 import { type Snapshot, withNode } from '../../cache/snapshot.js';

@@ -1,5 +1,5 @@
 import type { Node, Pod } from '@flotilla/api';
-import { fullNodesOf } from '@flotilla/api/internal/lost-nodes.js';
+import { fullNodesOf } from '@flotilla/api';
 import { tolerates } from '@flotilla/controller-kit';
 import { nodeStartsToPass } from '../../framework/cluster-event.js';
 import type { Plugin } from '../../framework/plugin.js';

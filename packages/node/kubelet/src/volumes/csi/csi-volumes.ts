@@ -5,7 +5,7 @@ import { type Clock, errorMessage, ignoreCodes, type Logger } from '@flotilla/ba
 import type { ResourceClient } from '@flotilla/client';
 import { attachedVolumeName, attachmentName } from '@flotilla/controller-kit';
 import { GrpcError } from '@flotilla/protobuf/grpc';
-import { volumeAccess } from '@flotilla/runtimes/internal/volumes.js';
+import { volumeAccess } from '@flotilla/runtimes';
 import { pathExists } from '@flotilla/system';
 import { KeyedLock } from '../../keyed-lock.js';
 import { podUid } from '../../pod-model/pod-state.js';

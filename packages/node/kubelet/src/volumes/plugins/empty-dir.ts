@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { chmod, readdir, rm, stat, writeFile } from 'node:fs/promises';
-import { applyFsGroup, volumeAccess } from '@flotilla/runtimes/internal/volumes.js';
+import { applyFsGroup, volumeAccess } from '@flotilla/runtimes';
 import { isHugePagesMedium, mountPodHugePages } from '../hugetlbfs.js';
 import { VolumeError } from '../payload.js';
 import { hasTmpfs, mountPodTmpfs } from '../tmpfs.js';

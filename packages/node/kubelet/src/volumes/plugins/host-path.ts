@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import type { HostPathVolumeSource } from '@flotilla/api';
 import { ignoreCodes } from '@flotilla/base';
-import { type FileFacts, volumeAccess } from '@flotilla/runtimes/internal/volumes.js';
+import { type FileFacts, volumeAccess } from '@flotilla/runtimes';
 import { VolumeError } from '../payload.js';
 import type { VolumePlugin } from './plugin.js';
 

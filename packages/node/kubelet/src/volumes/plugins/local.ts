@@ -1,6 +1,5 @@
 import { ignoreCodes } from '@flotilla/base';
-import { readMounts } from '@flotilla/runtimes';
-import { volumeAccess } from '@flotilla/runtimes/internal/volumes.js';
+import { readMounts, volumeAccess } from '@flotilla/runtimes';
 import { mountDevice, mountDirectory } from '../mount-device.js';
 import { VolumeError } from '../payload.js';
 import type { VolumePlugin } from './plugin.js';

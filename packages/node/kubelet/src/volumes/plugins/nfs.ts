@@ -1,5 +1,4 @@
-import { mountNfs, readMounts } from '@flotilla/runtimes';
-import { nfsSource } from '@flotilla/runtimes/internal/volumes.js';
+import { mountNfs, nfsSource, readMounts } from '@flotilla/runtimes';
 import { VolumeError } from '../payload.js';
 import type { VolumePlugin } from './plugin.js';
 

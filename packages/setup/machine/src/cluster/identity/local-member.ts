@@ -2,11 +2,17 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { ConfigError, defined } from '@flotilla/base';
-import { flagOf, flotillaCommand, type Host, type ProcessSpec, type SavedCluster, type StateDir } from '@flotilla/cluster';
-import { refuseMissingDisks } from '@flotilla/cluster/internal/disks.js';
+import {
+  flagOf,
+  flotillaCommand,
+  type Host,
+  type ProcessSpec,
+  refuseMissingDisks,
+  type SavedCluster,
+  type StateDir,
+} from '@flotilla/cluster';
 import { systemClock } from '@flotilla/process';
-import { pathExists } from '@flotilla/system';
-import { isOnOwnDisk, refuseDanglingLink } from '@flotilla/system/internal/own-disk.js';
+import { isOnOwnDisk, pathExists, refuseDanglingLink } from '@flotilla/system';
 
 /**
  * The revision bump of a restore. It exceeds what a cluster writes after a snapshot, so that running nodes do not

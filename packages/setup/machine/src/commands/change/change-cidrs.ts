@@ -1,6 +1,7 @@
 import { networkInterfaces } from 'node:os';
 import { cidrOf, cidrsOverlap, splitCidrs } from '@flotilla/base';
 import { keepsCidrs, type StateDir } from '@flotilla/cluster';
+import type { PlannedStep } from '@flotilla/operations';
 import {
   adoptedRevision,
   awaitFollowers,
@@ -12,7 +13,6 @@ import {
   restartWarnings,
   waitStep,
 } from '@flotilla/operations';
-import type { PlannedStep } from '@flotilla/operations/internal/runner.js';
 import { ConfigError } from '@flotilla/process';
 import { ipv6Problem } from '@flotilla/system';
 import { checkSubnets } from '../../config/cluster-settings.js';

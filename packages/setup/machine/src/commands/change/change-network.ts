@@ -1,7 +1,7 @@
 import { isReady } from '@flotilla/api';
 import type { StateDir } from '@flotilla/cluster';
+import type { PlannedStep } from '@flotilla/operations';
 import { awaitFollowers, olderMachine, type Plan, type RolloutFacts } from '@flotilla/operations';
-import type { PlannedStep } from '@flotilla/operations/internal/runner.js';
 import { formerNetwork, type NetworkSettings, networkKey, networkOfNode, networkSettingsText, vxlan } from '@flotilla/system';
 import { connectAsAdmin, withClient } from '../../cluster/api-clients.js';
 import { patchSettings } from '../../cluster/publish-cluster-config.js';

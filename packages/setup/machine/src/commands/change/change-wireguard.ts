@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { isReady, type Node, WireguardTopology } from '@flotilla/api';
 import type { StateDir, WireguardSettings } from '@flotilla/cluster';
+import type { PlannedStep } from '@flotilla/operations';
 import {
   awaitFollowers,
   internalAddress,
@@ -12,7 +13,6 @@ import {
   wait,
   waitStep,
 } from '@flotilla/operations';
-import type { PlannedStep } from '@flotilla/operations/internal/runner.js';
 import { connectAsAdmin, withClient } from '../../cluster/api-clients.js';
 import { patchSettings } from '../../cluster/publish-cluster-config.js';
 import { wireguardKeys, wireguardProgress, wireguardSettingsText } from '../../config/wireguard-settings.js';

@@ -1,5 +1,5 @@
+import type { Assignment } from '@flotilla/cluster';
 import { applyAddons, clusterOf, type Machine, type StateDir } from '@flotilla/cluster';
-import type { Assignment } from '@flotilla/cluster/internal/settings.js';
 import { systemClock } from '@flotilla/process';
 import { asAdmin, connectAsAdmin, withClient } from '../../cluster/api-clients.js';
 import {

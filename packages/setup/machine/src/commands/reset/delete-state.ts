@@ -1,10 +1,9 @@
 import { realpathSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { StateDir } from '@flotilla/cluster';
-import { type StateEntry, surveyState } from '@flotilla/cluster/internal/disks.js';
+import { type StateEntry, surveyState } from '@flotilla/cluster';
 import { removeTree } from '@flotilla/supervisor';
-import { pathExists } from '@flotilla/system';
-import { isLink, isWithin } from '@flotilla/system/internal/own-disk.js';
+import { isLink, isWithin, pathExists } from '@flotilla/system';
 
 const namedMax = 5;
 

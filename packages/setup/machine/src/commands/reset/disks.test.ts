@@ -6,8 +6,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync,
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { type ProcessSpec, StateDir } from '@flotilla/cluster';
-import { missingDisks, recordMounts } from '@flotilla/cluster/internal/disks.js';
+import { missingDisks, type ProcessSpec, recordMounts, StateDir } from '@flotilla/cluster';
 import { fileRequires, privileged } from '@flotilla/testing';
 import { LocalMember } from '../../cluster/identity/local-member.js';
 import { keptVolumesOf, localVolumes } from '../../local/local-volumes.js';

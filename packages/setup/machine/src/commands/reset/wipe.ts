@@ -1,11 +1,9 @@
 import { mkdirSync, renameSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { errorMessage } from '@flotilla/base';
-import { adminKubeconfigName, mergedContexts, removeContext, type StateDir } from '@flotilla/cluster';
-import { refuseMissingDisks } from '@flotilla/cluster/internal/disks.js';
+import { adminKubeconfigName, mergedContexts, refuseMissingDisks, removeContext, type StateDir } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
-import { pathExists } from '@flotilla/system';
-import { isOnOwnDisk } from '@flotilla/system/internal/own-disk.js';
+import { isOnOwnDisk, pathExists } from '@flotilla/system';
 import { entries, keptDirectories, keptVolumesOf } from '../../local/local-volumes.js';
 import { deleteState, hasDataOnOwnDisk } from './delete-state.js';
 

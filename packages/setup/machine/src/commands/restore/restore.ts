@@ -1,8 +1,7 @@
 import { statSync } from 'node:fs';
 import { flagOf, type StateDir } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
-import { pathExists } from '@flotilla/system';
-import { isOnOwnDisk } from '@flotilla/system/internal/own-disk.js';
+import { isOnOwnDisk, pathExists } from '@flotilla/system';
 import { asAdmin, connectAsAdmin, withClient } from '../../cluster/api-clients.js';
 import { localMembers, runStoreCommand } from '../../cluster/identity/local-member.js';
 import { reclaimName } from '../../cluster/identity/machine-id.js';

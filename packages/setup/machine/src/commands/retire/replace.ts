@@ -1,7 +1,7 @@
 import { ignoreNotFound, resourceTypes } from '@flotilla/api';
 import { type StateDir, splitEndpoint } from '@flotilla/cluster';
+import type { PlannedStep } from '@flotilla/operations';
 import { type BackupAccess, isControlPlane, type ReplaceRequest, replaceController } from '@flotilla/operations';
-import type { PlannedStep } from '@flotilla/operations/internal/runner.js';
 import { ConfigError, systemClock } from '@flotilla/process';
 import type { Operation } from '../../local/operation.js';
 import { loadMachine } from '../../local/preconditions.js';

@@ -21,7 +21,7 @@ export function retireNode(
   return { ...retireController(request, site), isClusterWide: true, needsFollower: true };
 }
 
-export function machineSite(state: StateDir, leaving: string): MachineSite {
+function machineSite(state: StateDir, leaving: string): MachineSite {
   return {
     self: loadMachine(state).host.name,
     runId: randomUUID(),

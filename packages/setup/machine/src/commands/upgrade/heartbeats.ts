@@ -1,5 +1,4 @@
-import { microTimeText, resourceTypes } from '@flotilla/api';
-import { nodeLeaseNamespace } from '@flotilla/api/internal/nodes.js';
+import { microTimeText, nodeLeaseNamespace, resourceTypes } from '@flotilla/api';
 import { type Clock, sleepUnlessAborted, withDeadline } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import type { SavedCluster, StateDir } from '@flotilla/cluster';

@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Node, resourceTypes } from '@flotilla/api';
-import { controlPlaneLabel } from '@flotilla/api/internal/nodes.js';
+import { controlPlaneLabel, type Node, resourceTypes } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { type ApiClient, loadKubeconfig } from '@flotilla/client';
 import {

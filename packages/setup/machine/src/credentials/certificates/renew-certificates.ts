@@ -3,16 +3,16 @@ import { join } from 'node:path';
 import { type ConnectionConfig, loadKubeconfig } from '@flotilla/client';
 import {
   certificateNames,
+  completeKeyPairs,
   convertKubeconfigKeys,
   kubeconfigNames,
   type Machine,
   needsRenewal,
   readCertificates,
   type StateDir,
+  withKeysLock,
   writePrivate,
 } from '@flotilla/cluster';
-import { completeKeyPairs } from '@flotilla/cluster/internal/key-pairs.js';
-import { withKeysLock } from '@flotilla/cluster/internal/process-lock.js';
 import { ConfigError } from '@flotilla/process';
 import { parseCertificate } from '@flotilla/system';
 import { connect, connectAsAdmin, withClient } from '../../cluster/api-clients.js';

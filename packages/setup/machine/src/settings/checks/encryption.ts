@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
-import { flagOf, keyFileNames, type StateDir } from '@flotilla/cluster';
-import { type Assignment, type CopiedFile, isCopiedFile } from '@flotilla/cluster/internal/settings.js';
+import { type Assignment, type CopiedFile, flagOf, isCopiedFile, keyFileNames, type StateDir } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { apiServersOf } from '../../credentials/keys/install-keys.js';
 import { storedKeyLabels } from '../../credentials/keys/stored-secrets.js';

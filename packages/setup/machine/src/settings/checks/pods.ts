@@ -1,5 +1,4 @@
-import { type Node, type Pod, resourceTypes } from '@flotilla/api';
-import { isSubstitute } from '@flotilla/api/internal/lost-nodes.js';
+import { isSubstitute, type Node, type Pod, resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import type { FailedCheck } from './names.js';
 

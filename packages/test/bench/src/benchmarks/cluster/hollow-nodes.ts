@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runHollowNode } from '@flotilla/kubelet/testing';
-import { Authority } from '@flotilla/pki';
+import { CertificateAuthority } from '@flotilla/pki';
 import { TestAuthority } from '@flotilla/process/testing';
 
 /** The settings of the process that runs the hollow (simulated) nodes, passed as a JSON argument. */
@@ -32,7 +32,7 @@ process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
 const authority = new TestAuthority();
 const { certFile: cert, keyFile: key } = authority.issue({ commonName: 'hollow', hosts: [address] });
 const ca = readFileSync(spec.ca.certFile, 'utf8');
-const clusterCa = await Authority.load({ cert: ca, key: readFileSync(spec.ca.keyFile, 'utf8') });
+const clusterCa = await CertificateAuthority.load({ cert: ca, key: readFileSync(spec.ca.keyFile, 'utf8') });
 // Exit immediately, instead of closing hundreds of connections one by one.
 process.once('SIGTERM', () => process.exit(0));
 const nodes: Promise<void>[] = [];

@@ -5,11 +5,11 @@ import {
   type Draft,
   isMirror,
   mirrorAnnotation,
+  nodeLeaseNamespace,
   type Pod,
   type ResourceSlice,
   resourceTypes,
 } from '@flotilla/api';
-import { nodeLeaseNamespace } from '@flotilla/api/internal/nodes.js';
 import { nodeUserPrefix } from '../../../requests/user-info.js';
 import type { AdmissionReads, AdmissionRequest } from '../../admission.js';
 import { parseSpecRequest } from '../certificates/pkcs10.js';

@@ -1,5 +1,5 @@
 import type { Draft, PodSpec, ServiceAccount, Volume } from '@flotilla/api';
-import { rootCaConfigMapName } from '@flotilla/api/internal/root-ca.js';
+import { rootCaConfigMapName } from '@flotilla/api';
 import type { Random } from '@flotilla/base';
 import { generateName } from '../../../storage/identity.js';
 

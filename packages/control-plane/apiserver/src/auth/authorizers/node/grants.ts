@@ -1,4 +1,4 @@
-import { nodeLeaseNamespace } from '@flotilla/api/internal/nodes.js';
+import { nodeLeaseNamespace } from '@flotilla/api';
 /** What must hold for the object or the selector of a request. */
 export type Condition =
   | 'always'

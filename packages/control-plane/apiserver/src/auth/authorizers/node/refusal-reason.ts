@@ -1,4 +1,4 @@
-import { nodeLeaseNamespace } from '@flotilla/api/internal/nodes.js';
+import { nodeLeaseNamespace } from '@flotilla/api';
 import type { Attributes } from '../authorizer.js';
 import { collectionVerbs, editVerbs, itemVerbs, readVerbs } from './grants.js';
 

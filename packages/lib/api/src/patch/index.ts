@@ -1,2 +1,0 @@
-export { withoutNulls, withSortedKeys } from '../json.js';
-export { threeWayPatch } from './three-way-patch.js';
