@@ -1,5 +1,5 @@
 /** This release. A test keeps package.json, docker-compose.yml and the manual in step with it. */
-export const flotillaVersion = '0.9.0';
+export const flotillaVersion = '0.10.0';
 
 declare global {
   /** JSON text that the bundler substitutes. It does so only where this is read without a cast. */
@@ -22,7 +22,7 @@ export function isOlderVersion(a: string, b: string): boolean {
 }
 
 /**
- * Finds Flotilla's release in the version that a component reports, such as `v1.36.3+flotilla.0.9.0`.
+ * Finds Flotilla's release in the version that a component reports, such as `v1.36.3+flotilla.0.10.0`.
  * @returns undefined for a component of Kubernetes itself
  */
 export function flotillaVersionIn(reported: string): string | undefined {

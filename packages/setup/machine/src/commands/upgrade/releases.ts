@@ -32,6 +32,7 @@ export interface Release {
 
 /** Newest first. */
 export const releases: readonly Release[] = [
+  { name: '0.10', advisories: {}, changes: { Packages: [] }, nodeSwitches: [] },
   {
     name: '0.9',
     advisories: {

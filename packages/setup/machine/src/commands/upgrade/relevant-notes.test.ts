@@ -29,8 +29,8 @@ test('a new cluster has no notes', () => {
 
 test('a cluster gets the pages of the releases that it has not had', () => {
   const pages = (version: string) => notes(version).match(/[\d.]+\.md/g);
-  assert.deepEqual(pages('0.5.0'), ['0.9.md', '0.8.md', '0.7.md', '0.6.md']);
-  assert.deepEqual(pages('0.3 or earlier'), ['0.9.md', '0.8.md', '0.7.md', '0.6.md', '0.5.md', '0.4.md']);
+  assert.deepEqual(pages('0.5.0'), ['0.10.md', '0.9.md', '0.8.md', '0.7.md', '0.6.md']);
+  assert.deepEqual(pages('0.3 or earlier'), ['0.10.md', '0.9.md', '0.8.md', '0.7.md', '0.6.md', '0.5.md', '0.4.md']);
 });
 
 test('advisories come first, and only those about what the cluster has', () => {
