@@ -7,7 +7,7 @@ set -eu
 checksums=''
 url=''
 
-usage='Usage: install.sh [OPTION...] [init|join FLAG... | upgrade plan]
+usage='Usage: install.sh [OPTION...] [init|join FLAG... | upgrade plan | upgrade apply FLAG...]
   --archive FILE    the archive (default: the one beside this script, or a download)
   --sha256 DIGEST   its checksum (default: the one in this script)
   --url URL         the directory to download the archive from
@@ -191,6 +191,7 @@ install() (
   previous=$(readlink -e "$prefix/bin/flotilla" || { has flotilla && readlink -e "$(command -v flotilla)"; } || true)
   # Only the new release knows its own notes.
   if [ "${1:-} ${2:-}" = 'upgrade plan' ]; then FLOTILLA_INSTALL_COMMAND=$(install_command) "$target/bin/flotilla" "$@" 9>&-; return; fi
+  case " $* " in ' upgrade apply'*' --dry-run '*) "$target/bin/flotilla" "$@" 9>&-; return ;; esac
   if [ "$previous" = "$target/bin/flotilla" ]; then
     [ "$only" = unpack ] || install_packages 9>&- # those that an earlier run could not install
     say 'flotilla is already installed'

@@ -44,8 +44,9 @@ export { machineProblem, startMachine } from './commands/start/start.js';
 export { leftOutMember } from './commands/store-repair/left-out-member.js';
 export { recoverStore } from './commands/store-repair/recover.js';
 export { rejoinStore } from './commands/store-repair/rejoin.js';
-export { clusterNotes } from './commands/upgrade/cluster-notes.js';
+export { upgradeFindings } from './commands/upgrade/findings.js';
 export { joinVersionCheck, machineVersions, upgradeOrderCheck } from './commands/upgrade/machine-versions.js';
+export { pendingReleaseNotes } from './commands/upgrade/release-notes.js';
 export { upgradeSteps } from './commands/upgrade/upgrade.js';
 export { createUserSteps, listUsers, revokeUserSteps } from './commands/users/users.js';
 export {
@@ -99,6 +100,9 @@ export { clockCheck } from './preflight/clock-check.js';
 export { firewallCheck } from './preflight/firewall-check.js';
 export {
   type Check,
+  checkLine,
+  type FailedCheck,
+  failedChecks,
   kubeadmManifestChecks,
   machineChecks,
   portChecks,

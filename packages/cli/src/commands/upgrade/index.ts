@@ -1,27 +1,31 @@
 import { isMachine, placeOf, refuseDowngrade, type SavedCluster, StateDir } from '@flotilla/cluster';
 import {
   addIgnorePreflightFlag,
-  clusterNotes,
+  checkLine,
+  type FailedCheck,
+  failedChecks,
   kubeadmManifestChecks,
   machineVersions,
   outageWarning,
+  pendingReleaseNotes,
   refuseRetired,
   runChecks,
   runSteps,
+  upgradeFindings,
   upgradeOrderCheck,
   upgradeSteps,
   upgradeToArchive,
   verifiedArchive,
 } from '@flotilla/machine';
 import { buildInfo, ConfigError, flotillaVersion, unnumberedVersion } from '@flotilla/process';
+import { loadDaemon } from '../../daemons.js';
 import { renderColumns } from '../columns.js';
 import { defineCommand, type SelectionFlags, type SubcommandGroup } from '../command.js';
 import { upgradeInstructions } from './instructions.js';
 
 const plan = defineCommand<SelectionFlags>({
   name: 'plan',
-  description:
-    'Show the version of every machine, in the order in which to upgrade them, and the release notes that concern this cluster',
+  description: 'Show the version of every machine, in the order in which to upgrade them, and what to fix or read first',
   async run(_, options) {
     const { state, saved } = openMachine(options.stateDir);
     console.log(`This release: ${flotillaVersion}, built ${buildInfo.buildDate || 'from a checkout'}\n`);
@@ -35,28 +39,33 @@ const plan = defineCommand<SelectionFlags>({
     }));
     console.log(renderColumns(rows));
 
-    const notes = saved.machine === undefined ? [] : await clusterNotes(state, saved, saved.machine, machines);
-    if (notes.length > 0)
-      console.log(
-        [
-          '\nRead these parts of the release notes. Opting in to a stricter default is optional; do it only after every machine is upgraded.',
-          ...notes,
-        ].join('\n'),
-      );
+    const versions = machines.map(({ version }) => version);
+    const notes = pendingReleaseNotes([...versions, saved.version]);
+    if (notes.length > 0) console.log(['\nRead the release notes:', ...notes].join('\n  '));
+
+    const findings = await failedChecks(await upgradeFindings(state, saved, loadDaemon));
+    printFindings('The upgrade refuses to start until you fix these:', 'ERROR', findings);
+    printFindings('These do not stop the upgrade:', 'WARNING', findings);
     if (saved.machine?.controlPlane !== true)
-      console.log("\nRun this command on a control plane to see every machine, and the cluster's release notes.");
-    else if (notes.length === 0) console.log('\nNo release note or legacy switch concerns this cluster.');
+      console.log("\nRun this command on a control plane to see every machine, and to check the cluster's objects.");
+    else if (machines.length > 1 && notes.length > 0)
+      console.log('\nRun this command on each other machine too, because a machine checks its own files and pods.');
 
     const instructions = upgradeInstructions({
       stateDir: state.root,
       installCommand: process.env['FLOTILLA_INSTALL_COMMAND'] || undefined,
       ownVersion: saved.version,
-      versions: machines.map(({ version }) => version),
+      versions,
     });
     console.log(['', ...instructions].join('\n'));
     return 0;
   },
 });
+
+function printFindings(heading: string, severity: 'ERROR' | 'WARNING', findings: readonly FailedCheck[]): void {
+  const lines = findings.filter(({ warning }) => warning === (severity === 'WARNING')).map((each) => checkLine(severity, each));
+  if (lines.length > 0) console.log([`\n${heading}`, ...lines].join('\n\t'));
+}
 
 type ApplyFlags = SelectionFlags & {
   readonly archive?: string;
@@ -87,11 +96,14 @@ const apply = defineCommand<ApplyFlags>({
     // The new version repeats these checks, also for an archive whose name has no version.
     const target = archive === undefined ? flotillaVersion : archive.version;
     if (target !== undefined) refuseDowngrade(state.root, saved, target);
+
+    const checks = archive === undefined ? [...(await upgradeFindings(state, saved, loadDaemon))] : [];
     if (saved.machine !== undefined) {
-      const order = target === undefined || target === saved.version ? [] : [upgradeOrderCheck(state, saved.machine, target)];
       // Check for kubeadm's static pod manifests, which the old kubelet may have ignored but the new one would run.
-      await runChecks([...kubeadmManifestChecks, ...order], ignored, console.log);
+      checks.push(...kubeadmManifestChecks);
+      if (target !== undefined && target !== saved.version) checks.push(upgradeOrderCheck(state, saved.machine, target));
     }
+    await runChecks(checks, ignored, console.log);
 
     if (options.dryRun) {
       const warning = await outageWarning(state);

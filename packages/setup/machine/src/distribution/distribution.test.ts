@@ -162,15 +162,17 @@ test('install.sh is refused while another one runs, and changes nothing', async 
   assert.equal(await installed(), 'v2');
 });
 
-test('install.sh upgrade plan runs the new release, and keeps the installed one', async (t) => {
-  const { release, install, installed, write, read } = setUp(t);
-  write('cluster.json', machineState);
-  for (const version of ['v1', 'v2']) await release(version);
-  await install('v1');
-  await install('v2', 'upgrade plan');
-  assert.equal(read('log'), 'v2 version\nv2 upgrade plan\n');
-  assert.equal(await installed(), 'v1');
-});
+for (const command of ['upgrade plan', 'upgrade apply --dry-run']) {
+  test(`install.sh ${command} runs the new release, and keeps the installed one`, async (t) => {
+    const { release, install, installed, write, read } = setUp(t);
+    write('cluster.json', machineState);
+    for (const version of ['v1', 'v2']) await release(version);
+    await install('v1');
+    await install('v2', command);
+    assert.equal(read('log'), `v2 version\nv2 ${command}\n`);
+    assert.equal(await installed(), 'v1');
+  });
+}
 
 for (const script of ['sh v2/install.sh', 'cat v2/install.sh | /bin/sh -s --']) {
   test(`the command that "${script} upgrade plan" recommends upgrades the machine`, async (t) => {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { errorMessage } from '@flotilla/base';
 import { refuseDowngrade, shellQuote } from '@flotilla/cluster';
-import { ConfigError, flotillaVersion } from '@flotilla/process';
+import { ConfigError, flotillaVersion, withProgress } from '@flotilla/process';
 import { withTemporary } from '@flotilla/system';
 import { joinConfiguration } from '../cluster/join-command.js';
 import { type Archive, installedArchive } from '../distribution/archive.js';
@@ -57,7 +57,7 @@ export async function createCluster(
   const machines = new RemoteMachines([...file.stores, ...file.controlPlanes, ...file.nodes], report);
   try {
     const { states, settings } = await readCheckedFile(machines, file, archives, load);
-    await installEverywhere(machines, file, archives, () => checkHosts(machines, file, states, ignored));
+    await installEverywhere(machines, file, archives, ignored, () => checkHosts(machines, file, states, ignored));
     await createStore(machines, file.stores, first, ignored);
 
     // `init` needs a quorum, so members that are stopped start before it.
@@ -239,6 +239,7 @@ async function installEverywhere(
   machines: RemoteMachines,
   file: ClusterFile,
   given: readonly Archive[],
+  ignored: readonly string[],
   check: () => Promise<void>,
 ): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-package-'));
@@ -269,6 +270,12 @@ async function installEverywhere(
     );
 
     await check();
-    for (const shell of machines.shells.filter((candidate) => running.includes(candidate))) await installer.upgrade(shell);
+
+    // Every machine must pass before the first one changes. The order can hold only when a machine's turn comes.
+    const ignoring = (names: readonly string[]) => names.map((name) => shellQuote(`--ignore-preflight-errors=${name}`)).join(' ');
+    const checks = running.map((shell) => installer.checkUpgrade(shell, ignoring([...ignored, 'UpgradeOrder'])));
+    await withProgress(() => 'Checking the upgrade', allOrEveryError(checks));
+    for (const shell of machines.shells.filter((candidate) => running.includes(candidate)))
+      await installer.upgrade(shell, ignoring(ignored));
   });
 }

@@ -15,21 +15,26 @@ export function archiveInstaller(machines: RemoteMachines, archives: readonly Ar
       throw new ConfigError(`${shell.host.name}: needs exactly one archive for ${machine}; pass it with --archive`);
     return archive;
   };
-  const install = async (shell: RemoteShell) => {
+  const runScript = async (shell: RemoteShell, command: string, onLine: (line: string) => void) => {
     const { path, sha256 } = await archiveFor(shell);
     const script = `
       set -e
       upload=$(mktemp) && trap 'rm -f "$upload"' EXIT && cat >"$upload"
-      ${inlineInstallScript()} --only unpack --archive "$upload" --sha256 ${sha256}`;
-    const onLine = (line: string) => machines.report(shell.host.name, line);
-    await withProgress(() => `Installing flotilla on ${shell.host.name}`, shell.run(script, { input: path, onLine }));
+      ${inlineInstallScript()} --only unpack --archive "$upload" --sha256 ${sha256} ${command}`;
+    await shell.run(script, { input: path, onLine });
   };
+  const install = (shell: RemoteShell, command = '') =>
+    withProgress(
+      () => `Installing flotilla on ${shell.host.name}`,
+      runScript(shell, command, (line) => machines.report(shell.host.name, line)),
+    );
   return {
     async isInstalled(shell) {
       const { sha256 } = await archiveFor(shell);
       return (await shell.run(`readlink -e ${flotilla} || true`)).includes(`/${sha256.slice(0, 16)}/`);
     },
     install,
-    upgrade: install,
+    checkUpgrade: (shell, flags) => runScript(shell, `upgrade apply --dry-run ${flags}`, () => {}),
+    upgrade: (shell, flags) => install(shell, `upgrade apply ${flags}`),
   };
 }

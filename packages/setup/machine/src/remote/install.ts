@@ -11,8 +11,12 @@ const home = `${prefix}/lib/node_modules/flotilla`;
 export interface Installer {
   isInstalled(shell: RemoteShell): Promise<boolean>;
   install(shell: RemoteShell): Promise<void>;
-  /** Upgrades Flotilla on a host that is already part of a cluster. */
-  upgrade(shell: RemoteShell): Promise<void>;
+  /**
+   * Runs the new version's checks on a host that is already part of a cluster, and leaves its installation as it is.
+   * @param flags for `upgrade apply`, as shell words
+   */
+  checkUpgrade(shell: RemoteShell, flags: string): Promise<void>;
+  upgrade(shell: RemoteShell, flags: string): Promise<void>;
 }
 
 /** Installs this installation's npm package, on hosts that have Node.js. */
@@ -26,9 +30,17 @@ export async function packageInstaller(machines: RemoteMachines, scratch: string
   return {
     isInstalled: (shell) => hasPackage(shell, digest),
     install,
-    async upgrade(shell) {
+    async checkUpgrade(shell, flags) {
+      const script = `
+        set -e
+        unpacked=$(mktemp -d) && trap 'rm -rf "$unpacked"' EXIT
+        tar -xz --strip-components=1 -C "$unpacked"
+        node "$unpacked/packages/cli/bundle/main.js" upgrade apply --dry-run ${flags}`;
+      await shell.run(script, { input: file });
+    },
+    async upgrade(shell, flags) {
       await install(shell);
-      await machines.run(shell.host, `${flotilla} upgrade apply`);
+      await machines.run(shell.host, `${flotilla} upgrade apply ${flags}`);
     },
   };
 }

@@ -1,0 +1,4 @@
+import type { UpgradeCheck } from './check.js';
+
+/** What `upgrade plan` and `upgrade apply` check on a machine that runs an earlier release, in the order of their output. */
+export const upgradeChecks: readonly UpgradeCheck[] = [];
