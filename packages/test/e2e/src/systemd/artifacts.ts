@@ -58,7 +58,7 @@ const rootArguments: Readonly<Record<HostKind, readonly string[]>> = {
     'sudo curl python3 ca-certificates',
     `${nodePackages} restic wireguard-tools wireguard-go ufw firewalld age containerd containernetworking-plugins`,
   ],
-  vm: ['amd64', `${nodePackages} linux-image-cloud-amd64`],
+  vm: ['amd64', `${nodePackages} linux-image-cloud-amd64 nfs-kernel-server`],
   'arm64-vm': ['arm64', `${nodePackages} linux-image-cloud-arm64 nodejs`],
 };
 
