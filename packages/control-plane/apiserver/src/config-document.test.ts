@@ -8,10 +8,8 @@ test('a configuration file in Windows-1252 is a ConfigError that names the cause
   assert.throws(() => readConfigMapping(path), { name: 'ConfigError', message: /policy\.yaml: line 1 .*Windows-1252/ });
 });
 
-test('a token file may be UTF-16, and one in Windows-1252 is reported', () => {
-  const problems: string[] = [];
-  const read = (bytes: Buffer) => readConfigLines(testFile('tokens.csv', bytes), (problem) => problems.push(problem));
+test('a token file may be UTF-16, and one in Windows-1252 is rejected', () => {
+  const read = (bytes: Buffer) => readConfigLines(testFile('tokens.csv', bytes));
   assert.equal(read(Buffer.from('\ufefft,zoë,1', 'utf16le')), 't,zoë,1');
-  read(Buffer.from('t,zoë,1', 'latin1'));
-  assert.match(problems.join('\n'), /^\S+tokens\.csv: line 1 .*Windows-1252.*$/);
+  assert.throws(() => read(Buffer.from('t,zoë,1', 'latin1')), /tokens\.csv: line 1 .*Windows-1252/);
 });

@@ -147,13 +147,21 @@ export function readConfigText(path: string): string {
 
 /**
  * Reads a file of lines, in which `#` starts a comment.
- * @param report receives the problem of a file in an encoding other than UTF-8 or UTF-16
+ * @throws ConfigError, also for an encoding other than UTF-8 or UTF-16
  */
-export function readConfigLines(path: string, report: (problem: string) => void): string {
+export function readConfigLines(path: string): string {
   return decodeText(readConfigBytes(path), {
     isDamaged: isDamagedOutsideComments,
-    report: (problem) => report(`${path}: ${problem}`),
+    report(problem) {
+      throw new ConfigError(`${path}: ${problem}`);
+    },
   });
+}
+
+/** @throws ConfigError if a setting lists a value twice */
+export function rejectDuplicates(where: string, values: readonly string[]): void {
+  const duplicate = values.find((value, index) => values.indexOf(value) < index);
+  if (duplicate !== undefined) throw new ConfigError(`${where}: Duplicate value: "${duplicate}"`);
 }
 
 function readConfigBytes(path: string): Buffer {

@@ -4,7 +4,6 @@ import { runWhenSynced } from '@flotilla/controller-kit';
 import { apiStorage, ClusterDevices, defaultSelector, openInformers } from '@flotilla/scheduling';
 import { type BindingApi, bindingWriter } from './binding-writer.js';
 import { profilesOf } from './config/profiles.js';
-import { enforceRanges } from './config/ranges.js';
 import type { SchedulerConfig } from './config/read-config.js';
 import { apiEvict } from './evict.js';
 import { addEventHandlers } from './informers.js';
@@ -29,8 +28,6 @@ export async function schedule(
   { clock, random, log, tracer, hostName, yieldTurn }: ScheduleTools,
   signal: AbortSignal,
 ): Promise<void> {
-  await enforceRanges(config.problems ?? [], client, signal);
-
   const factory = new InformerFactory(client, { initialResourceVersion: '' });
   const informers = openInformers(factory);
   const events = new PodEvents({ events: client.resource(resourceTypes.eventsV1), host: hostName, clock, random, log });

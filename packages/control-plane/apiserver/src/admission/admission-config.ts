@@ -1,7 +1,6 @@
 import { dirname, isAbsolute, resolve } from 'node:path';
 import type { IgnoredSetting } from '@flotilla/process';
 import { type ConfigNode, readConfigDocument, readConfigMapping } from '../config-document.js';
-import { rejectMistake } from '../config-mistakes.js';
 import { WebhookCredentials } from '../webhooks/webhook-credentials.js';
 import { type NodeSelectorConfig, readNodeSelectorConfig } from './plugins/pod-node-selector/config.js';
 import { type PodSecurityConfig, readPodSecurityConfig } from './plugins/pod-security/config.js';
@@ -22,7 +21,7 @@ export interface AdmissionConfig {
  * @throws ConfigError if the file is invalid, or configures a plugin whose settings are not
  *   implemented (ignoring them would admit requests that they restrict)
  */
-export function readAdmissionConfig(path: string | undefined, report = rejectMistake): AdmissionConfig {
+export function readAdmissionConfig(path: string | undefined): AdmissionConfig {
   if (!path) return {};
   const document = readConfigDocument(path, 'AdmissionConfiguration', [
     'apiserver.config.k8s.io/v1',
@@ -36,7 +35,7 @@ export function readAdmissionConfig(path: string | undefined, report = rejectMis
     if (settings === undefined) continue;
     if (Object.hasOwn(config, name)) throw plugin.problem(`name: ${name} is configured twice`);
 
-    if (name === 'PodSecurity') config = { ...config, PodSecurity: readPodSecurityConfig(settings, report) };
+    if (name === 'PodSecurity') config = { ...config, PodSecurity: readPodSecurityConfig(settings) };
     else if (name === 'PodNodeSelector') config = { ...config, PodNodeSelector: readNodeSelectorConfig(settings) };
     else if (name === 'ResourceQuota') config = { ...config, ResourceQuota: readLimitedResources(settings) };
     else if (name === 'MutatingAdmissionWebhook' || name === 'ValidatingAdmissionWebhook')

@@ -113,8 +113,6 @@ export interface AuditSink {
 }
 
 export interface AuditTools {
-  /** Whether rotated logs are kept unless a flag limits them, as in earlier releases. */
-  readonly keepsAllLogs?: (() => Promise<boolean>) | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;

@@ -9,14 +9,12 @@ import type { AuditTools } from './backend.js';
 import { type AuditFlags, addAuditFlags } from './flags.js';
 import { openLogBackend } from './log-backend.js';
 
-for (const [args, isUpgraded, kept] of [
-  [[], false, 100],
-  [['--audit-log-maxbackup=0'], false, 111],
-  [['--audit-log-maxbackup=0', '--audit-log-maxage=0'], false, 112],
-  [[], true, 112],
-  [['--audit-log-maxbackup=3'], true, 3],
+for (const [args, kept] of [
+  [[], 100],
+  [['--audit-log-maxbackup=0'], 111],
+  [['--audit-log-maxbackup=0', '--audit-log-maxage=0'], 112],
 ] as const) {
-  test(`${isUpgraded ? 'an upgraded' : 'a new'} cluster with [${args}] keeps ${kept} of 112 rotated audit logs`, async (t) => {
+  test(`a server with [${args}] keeps ${kept} of 112 rotated audit logs`, async (t) => {
     const directory = mkdtempSync(join(tmpdir(), 'flotilla-audit-'));
     t.after(() => rmSync(directory, { recursive: true }));
     for (const days of [400, ...Array.from({ length: 110 }, (_, i) => i + 1)]) {
@@ -28,7 +26,7 @@ for (const [args, isUpgraded, kept] of [
     const command = new Command();
     addAuditFlags(command);
     const flags = command.parse([...args, '--audit-log-maxsize=1'], { from: 'user' }).opts<AuditFlags>();
-    const tools: Partial<AuditTools> = { clock: systemClock, lost: assert.ifError, keepsAllLogs: async () => isUpgraded };
+    const tools: Partial<AuditTools> = { clock: systemClock, lost: assert.ifError };
     const backend = openLogBackend(path, flags, tools as AuditTools);
     await backend.process(['event']);
     await backend.close();

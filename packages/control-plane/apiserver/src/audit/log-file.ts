@@ -30,8 +30,8 @@ export interface LogFileOptions {
   readonly backupsMax: number;
   /** How long to keep rotated files; 0 means no limit. */
   readonly ageMaxMs: number;
-  /** Limits that can change while the process runs. They apply too, after each rotation. */
-  additionalRetention?(): Promise<Retention | undefined>;
+  /** Replaces those limits after a rotation, so that a mere restart deletes nothing by default. */
+  readonly retentionAfterRotation?: Retention;
   /** Whether rotated files are compressed with gzip. */
   readonly compress: boolean;
   readonly clock: Clock;
@@ -131,15 +131,12 @@ export class LogFile {
     this.#open();
     if (previous !== undefined) this.#copyAccess(previous, path);
     this.#cleanUpBackups();
-    this.#cleaning = this.#cleaning
-      .then(() => this.#options.additionalRetention?.())
-      .then((retention) => retention && this.#removeOld(retention))
-      .catch((error: unknown) => this.#onError(error, 0));
   }
 
   #cleanUpBackups({ isStart = false } = {}): void {
     try {
-      this.#removeOld(this.#options, isStart);
+      const { retentionAfterRotation = this.#options } = this.#options;
+      this.#removeOld(isStart ? this.#options : retentionAfterRotation, isStart);
     } catch (error) {
       this.#onError(error, 0);
     }

@@ -1,5 +1,5 @@
+import { ConfigError } from '@flotilla/process';
 import { type ConfigNode, readConfigDocument } from '../config-document.js';
-import { type ReportMistake, rejectMistake } from '../config-mistakes.js';
 import type { AnonymousAccess } from './authenticators/anonymous/index.js';
 import type { OidcOptions } from './authenticators/oidc/index.js';
 import { readClaimMapping } from './claim-mapping-config.js';
@@ -17,9 +17,9 @@ const versions = ['apiserver.config.k8s.io/v1', 'apiserver.config.k8s.io/v1beta1
  * Reads `--authentication-config`: the JWT issuers and the paths that allow anonymous access.
  * @throws ConfigError
  */
-export function readAuthenticationConfig(path: string, report = rejectMistake): AuthenticationConfig {
+export function readAuthenticationConfig(path: string): AuthenticationConfig {
   const document = readConfigDocument(path, 'AuthenticationConfiguration', versions);
-  const jwt = document.nodes('jwt').map((node) => issuerOf(node, report));
+  const jwt = document.nodes('jwt').map((node) => issuerOf(node));
   const anonymous = document.node('anonymous');
   const config = { jwt, anonymous: anonymous === undefined ? undefined : anonymousOf(anonymous) };
   document.end();
@@ -36,7 +36,7 @@ function anonymousOf(node: ConfigNode): AnonymousAccess {
   return paths.length === 0 ? 'everywhere' : paths;
 }
 
-function issuerOf(node: ConfigNode, report: ReportMistake): OidcOptions {
+function issuerOf(node: ConfigNode): OidcOptions {
   const issuer = node.node('issuer');
   if (issuer === undefined) throw node.problem('issuer: Required value');
   const issuerUrl = issuer.requiredText('url');
@@ -52,7 +52,7 @@ function issuerOf(node: ConfigNode, report: ReportMistake): OidcOptions {
       'egressSelectorType: egress selectors are not supported; set HTTPS_PROXY to reach the issuer through a proxy',
     );
   if ((issuer.text('audienceMatchPolicy') || 'MatchAny') !== 'MatchAny')
-    report(`${issuer.where}.audienceMatchPolicy: want MatchAny`);
+    throw new ConfigError(`${issuer.where}.audienceMatchPolicy: want MatchAny`);
 
   return {
     issuerUrl,
@@ -60,6 +60,6 @@ function issuerOf(node: ConfigNode, report: ReportMistake): OidcOptions {
     audiences,
     authority: issuer.text('certificateAuthority') || undefined,
     algorithms: signingAlgorithms,
-    mapping: readClaimMapping(node, report),
+    mapping: readClaimMapping(node),
   };
 }

@@ -3,21 +3,19 @@ import { type Clock, defined, type Logger } from '@flotilla/base';
 import { ConfigError, type Metrics, type ReloadingFile, reloadingCaBundle } from '@flotilla/process';
 import { Counter } from 'prom-client';
 import { readConfigLines } from '../config-document.js';
-import { type ReportMistake, rejectMistake } from '../config-mistakes.js';
 import { reviewTimeoutMs } from '../limits.js';
 import type { Registry } from '../requests/registry.js';
 import type { Egress } from '../webhooks/egress.js';
 import { readRemoteServer } from '../webhooks/kubeconfig.js';
 import { ReviewClient } from '../webhooks/review-client.js';
+import { checkAccountIssuers, checkClientCas, checkIssuers } from './authentication-checks.js';
 import { readAuthenticationConfig } from './authentication-config.js';
-import { checkAccountIssuers, checkClientCas, checkIssuers } from './authentication-mistakes.js';
 import { type AnonymousAccess, publicPaths } from './authenticators/anonymous/index.js';
 import { audienceAgnostic } from './authenticators/audience-agnostic.js';
 import type { TokenAuthenticator } from './authenticators/authenticator.js';
 import { bootstrapTokenAuthenticator } from './authenticators/bootstrap-token/index.js';
 import type { FrontProxyOptions } from './authenticators/front-proxy/index.js';
 import { type OidcOptions, oidcAuthenticator } from './authenticators/oidc/index.js';
-import { withoutAccountTokens } from './authenticators/oidc/without-account-tokens.js';
 import { serviceAccountAuthenticator } from './authenticators/service-account/index.js';
 import { lastUseRecorder } from './authenticators/service-account/last-used.js';
 import { staticTokenAuthenticator } from './authenticators/static-token/index.js';
@@ -56,10 +54,6 @@ interface Tools {
   readonly log: Logger;
   readonly metrics: Metrics;
   readonly egress?: Egress | undefined;
-  readonly reportMistake?: ReportMistake;
-  /** Like `reportMistake`, for the legacy behavior `nonportable-input`. */
-  readonly reportNonportable?: ReportMistake;
-  readonly keepsMissingGroups?: (() => Promise<boolean>) | undefined;
 }
 
 /**
@@ -69,10 +63,9 @@ interface Tools {
  */
 export function readAuthentication(flags: Flags, tools: Tools): Authentication {
   const { tokenAuthFile, authenticationConfig, anonymousAuth } = flags;
-  const { reportMistake = rejectMistake, reportNonportable = rejectMistake } = tools;
   const readConfig = (path: string) => {
-    const read = readAuthenticationConfig(path, reportMistake);
-    checkIssuers(read.jwt, flags.serviceAccountIssuer, reportMistake);
+    const read = readAuthenticationConfig(path);
+    checkIssuers(read.jwt, flags.serviceAccountIssuer);
     return read;
   };
   const config = authenticationConfig ? readConfig(authenticationConfig) : undefined;
@@ -82,13 +75,11 @@ export function readAuthentication(flags: Flags, tools: Tools): Authentication {
     );
   }
 
-  const fixed = tokenAuthFile
-    ? [staticTokenAuthenticator(readConfigLines(tokenAuthFile, reportNonportable), tokenAuthFile, tools.log, reportNonportable)]
-    : [];
+  const fixed = tokenAuthFile ? [staticTokenAuthenticator(readConfigLines(tokenAuthFile), tokenAuthFile, tools.log)] : [];
   const issuers = oidcFlags(flags);
-  checkIssuers(issuers, flags.serviceAccountIssuer, reportMistake);
-  checkAccountIssuers(flags.serviceAccountIssuer, reportMistake);
-  checkClientCas(flags, reportMistake);
+  checkIssuers(issuers, flags.serviceAccountIssuer);
+  checkAccountIssuers(flags.serviceAccountIssuer);
+  checkClientCas(flags);
 
   const accountKeys = reloadingAccountKeys(flags.serviceAccountKeyFile, flags.serviceAccountSigningKeyFile, tools.log);
   const keys = () => accountKeys.current().verifying;
@@ -120,7 +111,7 @@ export function readAuthentication(flags: Flags, tools: Tools): Authentication {
         ...agnostic(fixed),
         ...accounts,
         ...agnostic(ofBootstrap(flags, registry, tools.clock)),
-        ...agnostic(providers.map((oidc) => withoutAccountTokens(oidc, flags.serviceAccountIssuer))),
+        ...agnostic(providers),
         ...(webhook === undefined ? [] : [webhookAuthenticator(webhook, apiAudiences(flags), tools.log)]),
       ];
     },

@@ -3,8 +3,7 @@ import { dns1123SubdomainProblems } from '@flotilla/api';
 import { errorMessage, type Logger } from '@flotilla/base';
 import { ConfigError, durationFlag, listFlag, parseDuration } from '@flotilla/process';
 import type { Command } from 'commander';
-import { type ConfigNode, readConfigDocument } from '../config-document.js';
-import { type ReportMistake, rejectMistake, reportDuplicates } from '../config-mistakes.js';
+import { type ConfigNode, readConfigDocument, rejectDuplicates } from '../config-document.js';
 import { reviewTimeoutMs } from '../limits.js';
 import { readRemoteServer } from '../webhooks/kubeconfig.js';
 import type { AuthorizationMode } from './authorization.js';
@@ -64,11 +63,7 @@ export function checkAuthorizationFlags(flags: AuthorizationFlags): void {
  * name.
  * @throws ConfigError
  */
-export function readAuthorizationModes(
-  flags: AuthorizationFlags,
-  log?: Pick<Logger, 'warn'>,
-  report = rejectMistake,
-): readonly AuthorizationMode[] {
+export function readAuthorizationModes(flags: AuthorizationFlags, log?: Pick<Logger, 'warn'>): readonly AuthorizationMode[] {
   const hasWebhookSettings =
     flags.authorizationWebhookVersion !== 'v1beta1' ||
     flags.authorizationWebhookCacheAuthorizedTtl !== defaultTtlMs.authorized ||
@@ -79,9 +74,9 @@ export function readAuthorizationModes(
       '--authorization-webhook-* flags are ignored; set them in --authorization-config',
     );
   }
-  if (flags.authorizationConfig) return readAuthorizationConfig(flags.authorizationConfig, report, log);
+  if (flags.authorizationConfig) return readAuthorizationConfig(flags.authorizationConfig, log);
 
-  reportDuplicates(report, '--authorization-mode', flags.authorizationMode);
+  rejectDuplicates('--authorization-mode', flags.authorizationMode);
   if (flags.authorizationMode.length === 0) return defaultModes;
   return flags.authorizationMode.map((mode) =>
     mode === 'Webhook'
@@ -105,14 +100,14 @@ function builtInMode(name: string, where: string): AuthorizationMode {
   return mode;
 }
 
-function readAuthorizationConfig(path: string, report: ReportMistake, log?: Pick<Logger, 'warn'>): readonly AuthorizationMode[] {
+function readAuthorizationConfig(path: string, log?: Pick<Logger, 'warn'>): readonly AuthorizationMode[] {
   const versions = ['v1', 'v1beta1', 'v1alpha1'].map((version) => `apiserver.config.k8s.io/${version}`);
   const config = readConfigDocument(path, 'AuthorizationConfiguration', versions);
 
   const authorizers = config.nodes('authorizers');
   const modes = authorizers.map((authorizer) => {
-    for (const problem of dns1123SubdomainProblems(authorizer.requiredText('name')))
-      report(`${authorizer.where}.name: ${problem}`);
+    const [problem] = dns1123SubdomainProblems(authorizer.requiredText('name'));
+    if (problem !== undefined) throw new ConfigError(`${authorizer.where}.name: ${problem}`);
     const type = authorizer.requiredText('type');
     if (type !== 'Webhook') return builtInMode(type, `${authorizer.where}.type`);
 
@@ -120,19 +115,17 @@ function readAuthorizationConfig(path: string, report: ReportMistake, log?: Pick
     if (webhook === undefined) throw authorizer.problem('webhook: Required value');
     const settings = webhookOf(webhook, dirname(path), log);
     if (!webhook.has('timeout') || settings.timeoutMs > reviewTimeoutMs)
-      report(`${webhook.where}.timeout: is required, and must be at most ${reviewTimeoutMs / 1_000}s`);
+      throw new ConfigError(`${webhook.where}.timeout: is required, and must be at most ${reviewTimeoutMs / 1_000}s`);
     return settings;
   });
   if (modes.length === 0) throw config.problem('authorizers: Required value');
   config.end();
 
-  reportDuplicates(
-    report,
+  rejectDuplicates(
     `${path}: names of authorizers`,
     authorizers.map((node) => node.requiredText('name')),
   );
-  reportDuplicates(
-    report,
+  rejectDuplicates(
     `${path}: types of authorizers`,
     modes.filter((mode) => typeof mode === 'string'),
   );

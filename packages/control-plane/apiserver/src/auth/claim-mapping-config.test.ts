@@ -3,12 +3,11 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { silentLogger } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
-import { rejectMistake } from '../config-mistakes.js';
 import { TestServer } from '../testing/api-servers.js';
 import { testFile } from '../testing/files.js';
 import { startOidcIssuer } from '../testing/oidc-issuer.js';
+import { checkIssuers } from './authentication-checks.js';
 import { readAuthenticationConfig } from './authentication-config.js';
-import { checkIssuers } from './authentication-mistakes.js';
 import { userReader } from './authenticators/oidc/claims.js';
 import { oidcAuthenticator } from './authenticators/oidc/index.js';
 
@@ -107,7 +106,7 @@ test('rejects invalid mappings and rules at startup', () => {
   assert.throws(() => read({ groups: { expression: 'claims.g', prefix: 'x' } }), /prefix: may not be specified/);
   assert.throws(() => read({}, { userValidationRules: [{ expression: 'user.uid' }] }), /must evaluate to bool/);
   assert.throws(() => read({}, { claimValidationRules: [{ claim: 'hd' }, { claim: 'hd' }] }), /Duplicate value: "hd"/);
-  assert.throws(() => checkIssuers([read({}), read({})], [], rejectMistake), /OIDC issuers: Duplicate/);
+  assert.throws(() => checkIssuers([read({}), read({})], []), /OIDC issuers: Duplicate/);
   const email = { username: { expression: 'claims.email.lowerAscii()' } };
   assert.throws(() => read(email), /may be unverified/);
   read(email, { claimValidationRules: [{ expression: 'claims.?email_verified.orValue(true) == true' }] });
@@ -118,24 +117,17 @@ test('a distributed groups claim counts only if its JWT verifies', async (t) => 
   t.after(() => provider.close());
   provider.distributed.set('Bearer good', await provider.sign({ teams: ['web'] }));
   provider.distributed.set('Bearer foreign', await provider.sign({ teams: ['web'], aud: 'other' }));
-  const identify = async (accessToken: string, isLegacy = false, more: object = {}) => {
-    const options = read({ groups: { claim: 'teams', prefix: 'id:' } }, { issuer: issuerOf(provider), ...more });
+  const identify = async (accessToken: string) => {
+    const options = read({ groups: { claim: 'teams', prefix: 'id:' } }, { issuer: issuerOf(provider) });
     const source = { endpoint: `${provider.url}/claims`, access_token: accessToken };
     const token = await provider.sign({ _claim_names: { teams: 'source' }, _claim_sources: { source } });
-    const tools = { clock: systemClock, log: silentLogger, keepsMissingGroups: async () => isLegacy };
+    const tools = { clock: systemClock, log: silentLogger };
     return oidcAuthenticator(options, tools).authenticateToken(token, []);
   };
   assert.deepEqual((await identify('good'))?.user.groups, ['id:web', 'system:authenticated']);
   for (const accessToken of ['foreign', 'unknown']) {
     await assert.rejects(identify(accessToken), /distributed claim/);
-    const identity = await identify(accessToken, true);
-    assert.deepEqual(identity?.user.groups, ['system:authenticated']);
-    assert.match(identity?.warning ?? '', /without your groups/);
   }
-  await assert.rejects(
-    identify('unknown', true, { userValidationRules: [{ expression: '!("id:banned" in user.groups)' }] }),
-    /distributed claim/,
-  );
 });
 
 test('an egress selector for an issuer is rejected with its alternative', () => {

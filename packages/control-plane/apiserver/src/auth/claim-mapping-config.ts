@@ -1,8 +1,7 @@
 import { validateDomainPrefixedPath } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { celTypes, type Program } from '@flotilla/cel';
-import type { ConfigNode } from '../config-document.js';
-import { type ReportMistake, reportDuplicates } from '../config-mistakes.js';
+import { type ConfigNode, rejectDuplicates } from '../config-document.js';
 import type { ClaimMapping, ClaimSource } from './authenticators/oidc/claims.js';
 import { compileWithVariable, type ValidationRule, type Variable } from './authenticators/oidc/expressions.js';
 
@@ -10,7 +9,7 @@ import { compileWithVariable, type ValidationRule, type Variable } from './authe
  * Reads the claim mappings and validation rules of a `jwt` entry of an AuthenticationConfiguration.
  * @throws ConfigError
  */
-export function readClaimMapping(jwt: ConfigNode, report: ReportMistake): ClaimMapping {
+export function readClaimMapping(jwt: ConfigNode): ClaimMapping {
   const mappings = jwt.node('claimMappings');
   const username = sourceOf(mappings?.node('username'), prefixOf);
   if (mappings === undefined || username === undefined)
@@ -18,8 +17,7 @@ export function readClaimMapping(jwt: ConfigNode, report: ReportMistake): ClaimM
 
   const rules = jwt.nodes('claimValidationRules');
   const required = rules.filter((rule) => !hasExpression(rule)).map(requiredClaimOf);
-  reportDuplicates(
-    report,
+  rejectDuplicates(
     `${jwt.where}.claimValidationRules`,
     required.map(([claim]) => claim),
   );

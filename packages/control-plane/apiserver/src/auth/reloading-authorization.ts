@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Clock, Logger } from '@flotilla/base';
 import { ConfigError, reloadingConfig } from '@flotilla/process';
-import type { ReportMistake } from '../config-mistakes.js';
 import type { Egress } from '../webhooks/egress.js';
 import { type Authorization, type AuthorizationMode, authorization } from './authorization.js';
 import { type AuthorizationFlags, readAuthorizationModes } from './authorization-flags.js';
@@ -10,7 +9,6 @@ interface Tools {
   readonly clock: Clock;
   readonly log: Logger;
   readonly egress?: Egress;
-  readonly reportMistake?: ReportMistake;
   readonly signal: AbortSignal;
 }
 
@@ -19,15 +17,12 @@ interface Tools {
  * As in Kubernetes, an edit may change the webhooks and the order, but not which other authorizers exist.
  * @throws ConfigError
  */
-export function reloadingAuthorization(
-  flags: AuthorizationFlags,
-  { clock, log, egress, signal, reportMistake }: Tools,
-): Authorization {
+export function reloadingAuthorization(flags: AuthorizationFlags, { clock, log, egress, signal }: Tools): Authorization {
   const path = flags.authorizationConfig;
-  if (!path) return authorization(readAuthorizationModes(flags, log, reportMistake), clock, log, egress);
+  if (!path) return authorization(readAuthorizationModes(flags, log), clock, log, egress);
   let builtIn: ReadonlySet<AuthorizationMode> | undefined;
   const parse = () => {
-    const modes = readAuthorizationModes(flags, log, reportMistake);
+    const modes = readAuthorizationModes(flags, log);
     const listed = new Set(modes.filter((mode) => typeof mode === 'string'));
     builtIn ??= listed;
     if (!isDeepStrictEqual(listed, builtIn))

@@ -7,7 +7,6 @@ import { createMetrics, metricsText, systemClock } from '@flotilla/process';
 import { until } from '@flotilla/testing';
 import { Command } from 'commander';
 import { type ApiServerFlags, addFlags } from '../config.js';
-import { ConfigMistakes } from '../config-mistakes.js';
 import type { Registry } from '../requests/registry.js';
 import { testCaFile } from '../testing/certificates.js';
 import { testFile } from '../testing/files.js';
@@ -52,7 +51,7 @@ test('treats empty fields of an AuthenticationConfiguration as unset', () => {
   assert.deepEqual([issuer?.discoveryUrl, issuer?.mapping.groups, issuer?.mapping.uid], [undefined, undefined, undefined]);
 });
 
-test('reports shared or empty CAs, invalid issuers and unused OIDC flags', () => {
+test('rejects shared or empty CAs and invalid issuers, and warns of unused OIDC flags', () => {
   const warningsOf = (...more: readonly string[]) => {
     const command = new Command();
     addFlags(command);
@@ -63,20 +62,20 @@ test('reports shared or empty CAs, invalid issuers and unused OIDC flags', () =>
       clock: systemClock,
       log,
       metrics: createMetrics(),
-      reportMistake: new ConfigMistakes(log).report,
     }).close();
     return warnings.join();
   };
-  assert.match(warningsOf(), /share a CA/);
-  assert.match(warningsOf(`--client-ca-file=${testFile('empty.crt', '')}`), /empty.crt is empty or malformed/);
-  assert.match(
-    warningsOf('--oidc-issuer-url=https://id.example.com?a', '--oidc-client-id='),
-    /a query or a fragment.*empty audience/,
-  );
-  assert.match(warningsOf('--service-account-issuer=:a'), /must be a URL/);
+  assert.throws(() => warningsOf(), /share a CA/);
+  assert.throws(() => warningsOf(`--client-ca-file=${testFile('empty.crt', '')}`), /empty.crt is empty or malformed/);
+  assert.throws(() => warningsOf('--oidc-issuer-url=https://id.example.com?a', '--oidc-client-id=a'), /a query or a fragment/);
+  assert.throws(() => warningsOf('--oidc-issuer-url=https://id.example.com', '--oidc-client-id='), /empty audience/);
+  assert.throws(() => warningsOf('--service-account-issuer=:a'), /must be a URL/);
   const shared = ['--oidc-issuer-url', '--service-account-issuer'].map((flag) => `${flag}=https://id.example.com`);
-  assert.match(warningsOf(...shared, '--oidc-client-id=a'), /is also a --service-account-issuer/);
-  assert.match(warningsOf('--oidc-required-claim=team=a'), /ignored without --oidc-issuer-url/);
+  assert.throws(() => warningsOf(...shared, '--oidc-client-id=a'), /is also a --service-account-issuer/);
+  assert.match(
+    warningsOf('--requestheader-allowed-names=proxy', '--oidc-required-claim=team=a'),
+    /ignored without --oidc-issuer-url/,
+  );
   assert.equal(warningsOf('--requestheader-allowed-names=proxy'), '');
 });
 
@@ -117,16 +116,10 @@ test('OIDC flags', async (t) => {
     addFlags(command);
     const oidc = [`--oidc-issuer-url=${provider.url}`, `--oidc-ca-file=${provider.caFile}`, '--oidc-client-id=flotilla'];
     command.parse([...oidc, ...more], { from: 'user' });
-    const tools = { clock: systemClock, reportMistake() {}, log: silentLogger, metrics: createMetrics() };
+    const tools = { clock: systemClock, log: silentLogger, metrics: createMetrics() };
     const tokens = readAuthentication(command.opts<ApiServerFlags>(), tools).tokens({} as Registry);
     return authenticateWith(tokens, await provider.sign(claims), audiences);
   };
-  await t.test("this cluster's service account tokens are never ID tokens", async () => {
-    const shared = [`--service-account-issuer=${provider.url}`];
-    assert.equal(await identify({ 'kubernetes.io': {} }, shared), undefined);
-    assert.ok(await identify({}, shared));
-    assert.ok(await identify({ 'kubernetes.io': {} }, []));
-  });
   await t.test('empty flags are unset, and required claims are trimmed', async () => {
     const empty = ['--token-auth-file=', '--authentication-config=', '--requestheader-client-ca-file=', '--oidc-signing-algs='];
     assert.ok(await identify({ team: 'a' }, [...empty, '--oidc-required-claim=team = a']));

@@ -12,7 +12,6 @@ import { TestAuthority } from '@flotilla/process/testing';
 import { type KeyValueStore, openLocal } from '@flotilla/store-client';
 import { eventually, fileRequires, isolatedNetwork, startHttpProxy } from '@flotilla/testing';
 import { runEmbeddedApiServer } from '../embedded.js';
-import { keyBytes } from '../storage/keys.js';
 import { testFile } from '../testing/files.js';
 import { Egress } from './egress.js';
 import { readRemoteServer } from './kubeconfig.js';
@@ -95,7 +94,7 @@ function openStore(t: TestContext) {
   return store;
 }
 
-test('a new cluster reaches every kind of webhook and its OpenID provider through the proxy', async (t) => {
+test('the API server reaches every kind of webhook and its OpenID provider through the proxy', async (t) => {
   const { seen, proxy } = await startRemote(t);
   const policy = { apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules: [{ level: 'Metadata', users: ['ann'] }] };
   const { send, close, createConfigMap } = await startApiServer(t, openStore(t), proxy.url, [
@@ -117,30 +116,11 @@ test('a new cluster reaches every kind of webhook and its OpenID provider throug
   await close();
 });
 
-test('an upgraded cluster ignores the proxy variables until its owner opts in', async (t) => {
-  const { proxy } = await startRemote(t);
-  const store = openStore(t);
-  const earlier = await startApiServer(t, store, '');
-  assert.equal(await earlier.send('POST', hooksPath, hooks), 201);
-  await earlier.close();
-  const key = keyBytes('/registry/legacybehaviors/ignore-proxy-variables');
-  assert.equal((await store.deleteRange({ key })).deleted, 1);
-
-  const { send, close, createConfigMap } = await startApiServer(t, store, proxy.url);
-  assert.equal(await createConfigMap(), 500);
-  assert.deepEqual(proxy.requests, []);
-  const annotations = { 'legacy.flotilla.local/ignore-proxy-variables': null };
-  await send('PATCH', '/api/v1/namespaces/kube-system', { metadata: { annotations } });
-  await eventually('the webhook is reached', async () => assert.equal(await createConfigMap(), 201));
-  await close();
-});
-
 test("a cluster's own Services never use the proxy", async (t) => {
   const { proxy } = await startRemote(t);
   const egress = new Egress({ serviceClusterIpRange: '10.96.0.0/16' }, { HTTPS_PROXY: proxy.url });
   for (const host of ['10.96.0.7', 'hook.default.svc', 'hook.default.svc.cluster.local'])
     assert.deepEqual(await egress.router(new URL(`https://${host}`)), [{}]);
-  egress.start(async () => false);
   const client = new WebhookClient(systemClock, seededRandom(1), undefined, egress);
   t.after(() => client.close());
   const reads = { cached: () => ({ get: () => ({ spec: { type: 'ExternalName', externalName: far } }) }) as never };
@@ -169,7 +149,6 @@ test("a local cluster's API server reaches proxies and outside names through its
     { serviceClusterIpRange: '10.96.0.0/16', egressSocket: socketPath },
     { HTTP_PROXY: 'localhost:3128' },
   );
-  egress.start(async () => false);
   const routesTo = (url: string) => egress.router(new URL(url));
   assert.deepEqual(await routesTo('http://hook.test'), [{ proxy: new URL('http://localhost:3128'), socketPath }]);
   assert.deepEqual(await routesTo('https://hook.test'), [{}, { socketPath }]);

@@ -34,7 +34,7 @@ export function createApi(inputs: Inputs) {
   const { flags, context, egress, admissionConfig } = inputs;
   const { clock, random, log, signal, metrics } = context;
   const catalogue = new LiveCatalogue(servedDefinitions);
-  const authorization = reloadingAuthorization(flags, { clock, log, egress, signal, reportMistake: inputs.mistakes.report });
+  const authorization = reloadingAuthorization(flags, { clock, log, egress, signal });
   const served = inputs.runtimeConfig.view(catalogue, servedDefinitions);
   const webhooks = new WebhookClient(clock, random, inputs.tracer, egress);
   const counted = admissionMetrics(metrics);
@@ -53,7 +53,6 @@ export function createApi(inputs: Inputs) {
   });
   warnIgnored(log, unusedAdmissionConfig(admissionConfig, plugins));
   const registry = registryOf(inputs, { catalogue, plugins, admissionMetrics: counted });
-  inputs.late.registry = registry;
 
   // Background work stops later than the shutdown signal aborts, so that requests in flight can finish.
   const work = new AbortController();

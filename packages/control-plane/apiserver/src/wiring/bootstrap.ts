@@ -1,38 +1,24 @@
 import { keepPolicyStatuses } from '../admission/policies/policy-status.js';
 import { keepAuthenticationInfo } from '../bootstrap/authentication-info.js';
 import { ensureDefaults } from '../bootstrap/ensure.js';
-import { markLegacyBehaviors } from '../bootstrap/mark-legacy-behaviors.js';
 import { writeAtStartup } from '../bootstrap/write-at-startup.js';
 import { ensureFlowConfig } from '../flow-control/ensure-flow-config.js';
 import { followFlowConfig } from '../flow-control/follow-config.js';
-import {
-  ignoreProxyVariables,
-  keepsLegacy,
-  lenientConfiguration,
-  nonportableInput,
-  unlimitedAuditLogs,
-} from '../legacy-behaviors.js';
 import { refuseForeignData } from '../storage/foreign-data.js';
 import { waitForStore } from '../store-connection.js';
 import type { Api } from './api.js';
 import type { Inputs } from './inputs.js';
 
 /**
- * Does what must precede readiness: reaches the store, settles the legacy behaviors, creates the default objects and fills the caches.
+ * Does what must precede readiness: reaches the store, creates the default objects and fills the caches.
  * @throws ConfigError; the signal's reason
  */
 export async function bootstrap(inputs: Inputs, api: Api): Promise<void> {
-  const { flags, context, connection, store, mistakes, nonportable, egress, authentication, tls } = inputs;
+  const { flags, context, connection, store, authentication, tls } = inputs;
   const { registry, catalogue, authorization, customResources, aggregation, flowControl, background } = api;
-  const { random, log, signal } = context;
+  const { random, signal } = context;
   await waitForStore(store, flags.etcdServers, context);
   await refuseForeignData(connection.store, flags.etcdPrefix);
-
-  const marked = await markLegacyBehaviors(store, flags.etcdPrefix, log);
-  if (!(await keepsLegacy(registry, lenientConfiguration, marked))) mistakes.enforce();
-  if (!(await keepsLegacy(registry, nonportableInput, marked))) nonportable.enforce();
-  egress.start(() => keepsLegacy(registry, ignoreProxyVariables, marked));
-  inputs.late.keepsAuditLogs = () => keepsLegacy(registry, unlimitedAuditLogs, marked);
 
   await writeAtStartup(
     'the default namespaces, priority classes and roles',

@@ -1,4 +1,3 @@
-import { defined } from '@flotilla/base';
 import { type DaemonContext, type ReloadingTls, warnIgnored } from '@flotilla/process';
 import type { KeyValueStore } from '@flotilla/store-client';
 import { readAdmissionConfig } from '../admission/admission-config.js';
@@ -8,13 +7,10 @@ import type { TokenAuthenticator } from '../auth/authenticators/authenticator.js
 import { reviews } from '../auth/reviews/reviews.js';
 import { RuntimeConfig } from '../catalogue/runtime-config.js';
 import type { ApiServerFlags } from '../config.js';
-import { ConfigMistakes } from '../config-mistakes.js';
 import { servedDefinitions } from '../crd/served-definitions.js';
 import { KubeletClient } from '../kubelet-client/kubelet-client.js';
-import { keepsLegacy, missingGroups } from '../legacy-behaviors.js';
 import { servingTls } from '../listener/serving-certificate.js';
 import { measuredStore } from '../metrics/store-metrics.js';
-import type { Registry } from '../requests/registry.js';
 import type { ApiServerOptions } from '../server.js';
 import { encryptAtRest } from '../storage/encryption/encrypt-at-rest.js';
 import { retryingEssentialWrites } from '../storage/essential-writes.js';
@@ -38,11 +34,7 @@ export interface Embedding {
 /** What a later step provides to an earlier part, which needs it only for requests. */
 interface LateBindings {
   /** Set by `createApi`. */
-  registry?: Registry;
-  /** Set by `createApi`. */
   aggregation?: Aggregation;
-  /** Set by `bootstrap`, once the store has been read. */
-  keepsAuditLogs?: () => Promise<boolean>;
 }
 
 export type Inputs = Awaited<ReturnType<typeof openInputs>>;
@@ -56,18 +48,10 @@ export async function openInputs(flags: ApiServerFlags, context: DaemonContext, 
   const late: LateBindings = {};
   const runtimeConfig = new RuntimeConfig(flags.runtimeConfig, context.featureGates);
   warnIgnored(log, runtimeConfig.unmatched([...servedDefinitions, ...reviews]));
-  const mistakes = new ConfigMistakes(log);
-  const nonportable = new ConfigMistakes(log);
-  const admissionConfig = readAdmissionConfig(flags.admissionControlConfigFile, mistakes.report);
+  const admissionConfig = readAdmissionConfig(flags.admissionControlConfigFile);
   const tls = embedding.tls ?? (await servingTls(flags, log));
   const egress = new Egress(flags, process.env);
-  const authentication = readAuthentication(flags, {
-    ...context,
-    egress,
-    reportMistake: mistakes.report,
-    reportNonportable: nonportable.report,
-    keepsMissingGroups: () => keepsLegacy(defined(late.registry, 'the registry exists before the first request'), missingGroups),
-  });
+  const authentication = readAuthentication(flags, { ...context, egress });
 
   const kubeletTls = {
     cert: flags.kubeletClientCertificate,
@@ -87,9 +71,8 @@ export async function openInputs(flags: ApiServerFlags, context: DaemonContext, 
     log,
     signal,
     metrics,
-    mistakes.report,
   );
   const store = retryingEssentialWrites(encrypted, flags.etcdPrefix);
-  const settings = { flags, context, embedding, runtimeConfig, mistakes, nonportable, admissionConfig, late };
+  const settings = { flags, context, embedding, runtimeConfig, admissionConfig, late };
   return { ...settings, tls, egress, authentication, kubelets, tracer, connection, store, staleValues };
 }

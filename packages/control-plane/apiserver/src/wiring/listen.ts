@@ -13,11 +13,9 @@ import type { Inputs } from './inputs.js';
 
 /** Binds the port and serves requests. */
 export function listen(inputs: Inputs, api: Api): ReturnType<typeof startApiServer> {
-  const { flags, context, embedding, tls, store, runtimeConfig, authentication, egress, tracer, late } = inputs;
+  const { flags, context, embedding, tls, store, runtimeConfig, authentication, egress, tracer } = inputs;
   const { registry, served, customResources, aggregation, flowControl } = api;
   const { clock, random, log, metrics } = context;
-  // Until the store has been read, the cluster may be an upgraded one.
-  const keepsAllLogs = async () => late.keepsAuditLogs?.() ?? true;
   const flagValues = { ...context.flagValues, ...derivedFlagValues(flags, api.advertiseAddress) };
   return startApiServer({
     address: flags.bindAddress,
@@ -37,7 +35,7 @@ export function listen(inputs: Inputs, api: Api): ReturnType<typeof startApiServ
     frontProxy: authentication.frontProxy,
     issuerDocuments: authentication.issuerDocuments,
     handlers: handlersOf(inputs, api),
-    audit: openAudit(flags, { ...context, egress, keepsAllLogs }),
+    audit: openAudit(flags, { ...context, egress }),
     tracer,
     flowControl,
     storeCheckMs: { health: flags.etcdHealthcheckTimeout, readiness: flags.etcdReadycheckTimeout },

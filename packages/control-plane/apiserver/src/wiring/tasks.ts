@@ -7,7 +7,6 @@ import { ServiceIpAddresses } from '../bootstrap/ip-addresses.js';
 import { keepKubernetesService, leaveKubernetesService } from '../bootstrap/kubernetes-service.js';
 import { MasterLeases } from '../bootstrap/master-leases.js';
 import { verifyCachesPeriodically } from '../bootstrap/verify-caches.js';
-import { warnOfTrustedNamespaces } from '../bootstrap/warn-of-trusted-namespaces.js';
 import { firstServiceIp, nodePortRange } from '../config.js';
 import { keepFlowConfig } from '../flow-control/ensure-flow-config.js';
 import { leaveTimeoutMs } from '../limits.js';
@@ -36,7 +35,7 @@ export function kubernetesServiceOf(
 }
 
 /** Runs the periodic work of a ready server until the shutdown signal aborts. */
-export async function runTasks(inputs: Inputs, { registry, background }: Api, service: KubernetesService): Promise<void> {
+export async function runTasks(inputs: Inputs, { background }: Api, service: KubernetesService): Promise<void> {
   const { flags, context, embedding, store } = inputs;
   const { clock, log, signal } = context;
   const tasks = [keepKubernetesService(service), keepFlowConfig({ ...background, signal })];
@@ -47,7 +46,6 @@ export async function runTasks(inputs: Inputs, { registry, background }: Api, se
   // Shutdown does not wait for these, whose requests may hang while the store is down.
   void keepIdentityLease({ ...background, signal }, embedding.hostname ?? hostname());
   void new ServiceIpAddresses({ ...background, signal }).start();
-  void warnOfTrustedNamespaces(registry, log);
   void verifyCachesPeriodically({ ...background, signal });
   await Promise.all(tasks);
 }

@@ -1,8 +1,3 @@
-import { resourceTypes } from '@flotilla/api';
-import type { ApiClient } from '@flotilla/client';
-import { keepsLegacy } from '@flotilla/controller-kit';
-import { ConfigError } from '@flotilla/process';
-
 /** The range of each numeric setting, by the end of its path. The first match applies. */
 const ranges: readonly (readonly [path: RegExp, min: number, max?: number])[] = [
   [/(percentageOfNodesToScore|hardPodAffinityWeight|minCandidateNodesPercentage|utilization)$/, 0, 100],
@@ -27,16 +22,4 @@ export function rangeProblems(value: unknown, path = ''): readonly string[] {
   const [, min, max] = ranges.find(([pattern]) => pattern.test(path)) ?? [];
   if (min === undefined || (Number.isInteger(value) && Number(value) >= min && Number(value) <= (max ?? Infinity))) return [];
   return [`${path}: want an integer ${max === undefined ? `of at least ${min}` : `from ${min} to ${max}`}, not ${value}`];
-}
-
-/** @throws ConfigError if there are problems, unless the cluster was upgraded from a release that accepted them */
-export async function enforceRanges(problems: readonly string[], client: ApiClient, signal: AbortSignal): Promise<void> {
-  if (problems.length === 0) return;
-  const message = `--config: ${problems.join('; ')}`;
-  const kubeSystem = await client.resource(resourceTypes.namespaces).get('kube-system', { signal });
-  if (!keepsLegacy(kubeSystem, 'lenient-scheduler-config')) throw new ConfigError(message);
-  client.log.warn(
-    { problems },
-    '--config is invalid, and accepted only because of legacy.flotilla.local/lenient-scheduler-config',
-  );
 }

@@ -10,8 +10,6 @@ export interface SchedulerConfig {
   readonly profiles: readonly ProfileConfig[];
   readonly extenders?: readonly ExtenderConfig[];
   readonly timing?: QueueTiming;
-  /** Invalid settings that an upgraded cluster may keep. */
-  readonly problems?: readonly string[];
 }
 
 export interface ProfileConfig {
@@ -98,7 +96,8 @@ export async function readSchedulerConfig(file: string | undefined): Promise<Sch
   const timing = timingOf(given);
   const problems = [...rangeProblems(given)];
   if (timing.maxBackoffMs < timing.initialBackoffMs) problems.push('podMaxBackoffSeconds is less than podInitialBackoffSeconds');
-  return { profiles, extenders, timing, problems };
+  if (problems.length > 0) throw fail(problems.join('; '));
+  return { profiles, extenders, timing };
 }
 
 function timingOf({ podInitialBackoffSeconds: initial, podMaxBackoffSeconds: max }: GivenConfig): QueueTiming {

@@ -4,7 +4,6 @@ import { kinds } from '@flotilla/api';
 import { FakeCluster } from '@flotilla/client/testing';
 import { eventually } from '@flotilla/testing';
 import { configWith, startScheduler } from '../testing/running-scheduler.js';
-import { enforceRanges } from './ranges.js';
 
 const slow = { podInitialBackoffSeconds: 60, podMaxBackoffSeconds: 60 };
 
@@ -56,22 +55,14 @@ test('NodeResourcesBalancedAllocation balances the configured resources', async 
   await eventually('it is bound', () => assert.equal(pod('p').spec.nodeName, 'b'));
 });
 
-test('repeated and out-of-range settings are rejected, except in an upgraded cluster', async (t) => {
+test('repeated and out-of-range settings are rejected', async (t) => {
   const pluginConfig = [{ name: 'InterPodAffinity' }, { name: 'InterPodAffinity', args: { hardPodAffinityWeight: -1 } }];
   const fields = { percentageOfNodesToScore: 101, podInitialBackoffSeconds: 11, profiles: [{ pluginConfig }] };
-  const { problems = [] } = await configWith(t, fields);
-  assert.deepEqual(problems, [
+  const problems = [
     'percentageOfNodesToScore: want an integer from 0 to 100, not 101',
     'profiles[0].pluginConfig: InterPodAffinity is listed twice',
     'profiles[0].pluginConfig[1].args.hardPodAffinityWeight: want an integer from 0 to 100, not -1',
     'podMaxBackoffSeconds is less than podInitialBackoffSeconds',
-  ]);
-  const cluster = FakeCluster.onVirtualTime();
-  t.after(() => cluster.stop());
-  const client = cluster.client();
-  cluster.storage.create(kinds.namespaces, '', { metadata: { name: 'kube-system' } });
-  await assert.rejects(enforceRanges(problems, client, t.signal), /--config: percentageOfNodesToScore/);
-  const annotations = { 'legacy.flotilla.local/lenient-scheduler-config': 'true' };
-  await client.resource(kinds.namespaces).patch('kube-system', { metadata: { annotations } }, { type: 'merge' });
-  await assert.doesNotReject(enforceRanges(problems, client, t.signal));
+  ];
+  await assert.rejects(configWith(t, fields), (error: Error) => error.message.endsWith(problems.join('; ')));
 });

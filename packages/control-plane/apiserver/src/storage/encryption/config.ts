@@ -1,5 +1,6 @@
 import { parseGoDuration } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
+import { ConfigError } from '@flotilla/process';
 import { type ConfigNode, readConfigDocument, readConfigMapping } from '../../config-document.js';
 import { kmsTimeoutByDefaultMs } from '../../limits.js';
 import { aesCbc, aesGcm, secretbox } from './ciphers.js';
@@ -11,8 +12,6 @@ export interface EncryptionConfig {
   /** @returns undefined if the resource is not encrypted */
   transformerFor(group: string, resource: string): Transformer | undefined;
   readonly kmsPlugins: readonly KmsPlugin[];
-  /** One message for each listed resource that has no effect. */
-  readonly warnings: readonly string[];
 }
 
 interface Entry {
@@ -45,12 +44,14 @@ export function readEncryptionConfig(path: string, clock: Clock): EncryptionConf
     const providers = entries.flatMap((entry) => (entry.resources.includes(pattern) ? entry.providers : []));
     return { pattern, transformer: transformerOf(providers) };
   });
+
+  for (const [index, pattern] of patterns.entries()) {
+    const reason = whyIneffective(pattern, patterns.slice(0, index));
+    if (reason !== undefined) throw new ConfigError(`${path}: the resource "${pattern}" has no effect: ${reason}`);
+  }
+
   return {
     kmsPlugins: [...plugins.values()],
-    warnings: patterns.flatMap((pattern, index) => {
-      const reason = whyIneffective(pattern, patterns.slice(0, index));
-      return reason === undefined ? [] : [`${path}: the resource "${pattern}" has no effect: ${reason}`];
-    }),
     transformerFor: (group, resource) => rules.find(({ pattern }) => matches(pattern, group, resource))?.transformer,
   };
 }

@@ -2,7 +2,6 @@ import { createHash } from 'node:crypto';
 import { type Clock, type Logger, silentLogger } from '@flotilla/base';
 import { type Metrics, reloadingConfig } from '@flotilla/process';
 import { Gauge } from 'prom-client';
-import { type ReportMistake, rejectMistake } from '../../config-mistakes.js';
 import { kmsRetryMs } from '../../limits.js';
 import { type EncryptionConfig, readEncryptionConfig } from './config.js';
 
@@ -12,7 +11,6 @@ interface EncryptionTools {
   /** If given, KMS plugins are polled and the file may be reloaded, until it aborts. */
   readonly signal?: AbortSignal | undefined;
   readonly metrics?: Metrics | undefined;
-  readonly reportMistake?: ReportMistake | undefined;
 }
 
 /**
@@ -21,10 +19,9 @@ interface EncryptionTools {
  * @throws ConfigError
  */
 export function currentEncryptionConfig(path: string, reloads: boolean, tools: EncryptionTools): () => EncryptionConfig {
-  const { clock, log = silentLogger, signal, metrics, reportMistake = rejectMistake } = tools;
+  const { clock, log = silentLogger, signal, metrics } = tools;
   const parse = ([text = '']: readonly string[]) => {
     const config = readEncryptionConfig(path, clock);
-    for (const warning of config.warnings) reportMistake(warning);
     return { config, hash: `sha256:${createHash('sha256').update(text).digest('hex')}` };
   };
   const file = reloadingConfig([path], parse, log);

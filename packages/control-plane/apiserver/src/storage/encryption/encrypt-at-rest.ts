@@ -2,7 +2,6 @@ import { definitions, groupResourceText } from '@flotilla/api';
 import type { Clock, Logger } from '@flotilla/base';
 import type { Metrics } from '@flotilla/process';
 import type { KeyValueStore } from '@flotilla/store-client';
-import type { ReportMistake } from '../../config-mistakes.js';
 import type { EncryptionConfig } from './config.js';
 import { currentEncryptionConfig } from './current-config.js';
 import { encryptedStore, StaleValues, type TransformerOfKey } from './encrypted-store.js';
@@ -26,11 +25,10 @@ export function encryptAtRest(
   log?: Logger,
   signal?: AbortSignal,
   metrics?: Metrics,
-  reportMistake?: ReportMistake,
 ): { readonly store: KeyValueStore; readonly staleValues: StaleValues | undefined } {
   if (flags.encryptionProviderConfig === undefined) return { store, staleValues: undefined };
   const reloads = flags.encryptionProviderConfigAutomaticReload === true;
-  const config = currentEncryptionConfig(flags.encryptionProviderConfig, reloads, { clock, log, signal, metrics, reportMistake });
+  const config = currentEncryptionConfig(flags.encryptionProviderConfig, reloads, { clock, log, signal, metrics });
   const staleValues = new StaleValues();
   const transformerOf = transformersByKey(config, flags.etcdPrefix, metrics && transformationMetrics(metrics, clock));
   const keyed = withRemoteKeys(store, transformerOf, () => config().kmsPlugins.length > 0);

@@ -221,14 +221,17 @@ for (const [name, writer, config] of readable) {
   });
 }
 
-test('warns about resources in the EncryptionConfiguration whose listing has no effect', () => {
-  const resources = ['pods.', '*.', 'configmaps', 'events.events.k8s.io', '*.extensions', '*.apps', '*.*', '*.batch'];
-  const text = configText(oldKey) + resources.map((resource) => entry(resource, identity)).join('');
-  const { warnings } = readEncryptionConfig(testFile('encryption.yaml', text), systemClock);
-  assert.deepEqual(
-    warnings.map((warning) => warning.split('"')[1]),
-    ['pods.', 'configmaps', 'events.events.k8s.io', '*.extensions', '*.batch'],
-  );
+test('rejects a resource in the EncryptionConfiguration whose listing has no effect', () => {
+  const read = (...resources: readonly string[]) => {
+    const text = configText(oldKey) + resources.map((resource) => entry(resource, identity)).join('');
+    return readEncryptionConfig(testFile('encryption.yaml', text), systemClock);
+  };
+  for (const resources of [['pods.'], ['*.', 'configmaps'], ['events.events.k8s.io'], ['*.extensions'], ['*.*', '*.batch']])
+    assert.throws(
+      () => read(...resources),
+      (error: Error) => error.message.includes(`"${resources.at(-1)}" has no effect`),
+    );
+  assert.doesNotThrow(() => read('*.', '*.apps', '*.*'));
 });
 
 test('a value stays marked for re-encryption when an earlier revision of it is decrypted', () => {

@@ -2,10 +2,8 @@
 // docs/security/model.md has the summary. The gateway's tests cover hostnames, paths and ExternalName backends.
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { confinedAnnotation, trustedNamespacesAnnotation } from '@flotilla/api';
-import { silentLogger } from '@flotilla/base';
+import { confinedAnnotation } from '@flotilla/api';
 import { eventually } from '@flotilla/testing';
-import { warnOfTrustedNamespaces } from '../../../bootstrap/warn-of-trusted-namespaces.js';
 import { TestServer } from '../../../testing/api-servers.js';
 import { adminPair, alicePair, authority, type KeyPair } from '../../../testing/certificates.js';
 import type { Reply } from '../../../testing/https-call.js';
@@ -373,28 +371,4 @@ describe('in a namespace that allows privileged pods', () => {
     await setLevel('baseline');
     assert.match((await send(user, pinning)).json.message, refusal);
   });
-});
-
-test('an upgraded cluster allows all of it with a warning, and logs the objects that opting in affects', async () => {
-  await store([
-    'PATCH',
-    '/api/v1/namespaces/kube-system',
-    { metadata: { annotations: { [trustedNamespacesAnnotation]: 'true' } } },
-  ]);
-  await eventually('the annotation applies', () => accepted(user, service({ externalIPs: [ips.node] })));
-  for (const [title, write] of Object.entries(administratorOnly))
-    assert.match(
-      String((await accepted(owner, write)).headers['warning']),
-      /trusted-namespaces-.*only a user with access/,
-      title,
-    );
-  assert.equal((await accepted(owner, slice(ips.ownPod))).json.metadata.annotations, undefined);
-  const logged: unknown[] = [];
-  await warnOfTrustedNamespaces(server.registries.at().registry, { ...silentLogger, warn: (fields) => logged.push(fields) });
-  const objects = [
-    'Service shop/web (spec.externalIPs)',
-    'Service team/pinned (spec.externalIPs)',
-    'EndpointSlice team/node (endpoints.addresses)',
-  ];
-  assert.deepEqual(logged, [{ count: 3, objects }]);
 });

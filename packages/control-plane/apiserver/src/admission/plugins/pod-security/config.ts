@@ -1,6 +1,6 @@
 import { dns1123LabelProblems, dns1123SubdomainProblems, type PodSecurityPolicy, podSecurityPolicyOf } from '@flotilla/api';
-import type { ConfigNode } from '../../../config-document.js';
-import { type ReportMistake, reportDuplicates } from '../../../config-mistakes.js';
+import { ConfigError } from '@flotilla/process';
+import { type ConfigNode, rejectDuplicates } from '../../../config-document.js';
 
 /** A `PodSecurityConfiguration`. */
 export interface PodSecurityConfig {
@@ -12,7 +12,7 @@ export interface PodSecurityConfig {
 }
 
 /** @throws ConfigError */
-export function readPodSecurityConfig(settings: ConfigNode, report: ReportMistake): PodSecurityConfig {
+export function readPodSecurityConfig(settings: ConfigNode): PodSecurityConfig {
   const isKnownVersion = /^pod-security\.admission\.config\.k8s\.io\/v1(alpha1|beta1)?$/.test(
     settings.requiredText('apiVersion'),
   );
@@ -33,8 +33,11 @@ export function readPodSecurityConfig(settings: ConfigNode, report: ReportMistak
   const exempt = (field: string, problemsOf: (name: string) => readonly string[]) => {
     const names = exemptions?.texts(field) ?? [];
     const where = `${exemptions?.where}.${field}`;
-    reportDuplicates(report, where, names);
-    for (const name of names) for (const problem of problemsOf(name)) report(`${where}: Invalid value: "${name}": ${problem}`);
+    rejectDuplicates(where, names);
+    for (const name of names) {
+      const [problem] = problemsOf(name);
+      if (problem !== undefined) throw new ConfigError(`${where}: Invalid value: "${name}": ${problem}`);
+    }
     return names;
   };
   return {

@@ -72,25 +72,17 @@ test('groups are not fetched if the token has them, does not refer to them, or t
     [referring, cel('claims.teams')],
     [referring, undefined],
   ] as const) {
-    assert.deepEqual(await withDistributedGroups(claims, { ...plain, groups }, assert.fail, undefined), { claims });
+    assert.deepEqual(await withDistributedGroups(claims, { ...plain, groups }, assert.fail), claims);
   }
 });
 
 test('a source of distributed groups cannot set other claims', async () => {
-  const { claims } = await withDistributedGroups(referring, plain, async () => ({ teams: ['web'], sub: 'root' }), undefined);
+  const claims = await withDistributedGroups(referring, plain, async () => ({ teams: ['web'], sub: 'root' }));
   assert.deepEqual(claims, { ...referring, teams: ['web'] });
 });
 
 test('a token whose distributed groups are unavailable is rejected', async () => {
-  const resolve = (claims: Claims) => withDistributedGroups(claims, plain, async () => ({}), undefined);
+  const resolve = (claims: Claims) => withDistributedGroups(claims, plain, async () => ({}));
   await assert.rejects(resolve(referring), /did not return it/);
   await assert.rejects(resolve(referringTo({})), /has no endpoint/);
-});
-
-test('the legacy behavior accepts a token without its groups, unless a rule could have rejected them', async () => {
-  const fetchNothing = async () => ({});
-  const resolve = (rules: object) => withDistributedGroups(referring, { ...plain, ...rules }, fetchNothing, async () => true);
-  assert.match((await resolve({})).warning ?? '', /without your groups/);
-  for (const field of ['claimRules', 'userRules'])
-    await assert.rejects(resolve({ [field]: [rule('true')] }), /distributed claim/);
 });

@@ -1,23 +1,20 @@
 import { isRecord } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
-import { legacyWarning, missingGroups } from '../../../legacy-behaviors.js';
 import type { ClaimMapping, Claims } from './claims.js';
 
 /**
  * Adds the groups claim if the token only refers to it (OpenID Connect Core, section 5.6.2).
  * @param fetchClaims returns the verified claims of the JWT that an endpoint serves
- * @param keepsMissingGroups whether the cluster keeps that legacy behavior
  * @throws Error if the groups cannot be fetched, because a policy may deny by group
  */
 export async function withDistributedGroups(
   claims: Claims,
-  { groups, claimRules = [], userRules = [] }: ClaimMapping,
+  { groups }: ClaimMapping,
   fetchClaims: (endpoint: string, accessToken: string | undefined) => Promise<Claims>,
-  keepsMissingGroups: (() => Promise<boolean>) | undefined,
-): Promise<{ readonly claims: Claims; readonly warning?: string }> {
-  if (groups === undefined || !('claim' in groups) || Object.hasOwn(claims, groups.claim)) return { claims };
+): Promise<Claims> {
+  if (groups === undefined || !('claim' in groups) || Object.hasOwn(claims, groups.claim)) return claims;
   const sourceName = fieldOf(claims['_claim_names'], groups.claim);
-  if (sourceName === undefined) return { claims };
+  if (sourceName === undefined) return claims;
   const source = fieldOf(claims['_claim_sources'], String(sourceName));
   const endpoint = fieldOf(source, 'endpoint');
   const accessToken = fieldOf(source, 'access_token');
@@ -25,11 +22,9 @@ export async function withDistributedGroups(
     if (typeof endpoint !== 'string') throw new Error('its source has no endpoint');
     const fetched = await fetchClaims(endpoint, typeof accessToken === 'string' ? accessToken : undefined);
     if (!Object.hasOwn(fetched, groups.claim)) throw new Error('its endpoint did not return it');
-    return { claims: { ...claims, [groups.claim]: fetched[groups.claim] } };
+    return { ...claims, [groups.claim]: fetched[groups.claim] };
   } catch (error) {
-    const problem = `failed to fetch the distributed claim "${groups.claim}": ${errorMessage(error)}`;
-    if (claimRules.length + userRules.length > 0 || !(await keepsMissingGroups?.())) throw new Error(problem);
-    return { claims, warning: `you are authenticated without your groups: ${problem}; ${legacyWarning(missingGroups)}` };
+    throw new Error(`failed to fetch the distributed claim "${groups.claim}": ${errorMessage(error)}`);
   }
 }
 

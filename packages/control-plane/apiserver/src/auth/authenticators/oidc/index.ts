@@ -30,7 +30,6 @@ export interface OidcTools {
   readonly log: Logger;
   readonly metrics?: Metrics | undefined;
   readonly egress?: Egress | undefined;
-  readonly keepsMissingGroups?: (() => Promise<boolean>) | undefined;
 }
 
 export interface OidcAuthenticator extends TokenAuthenticator {
@@ -43,7 +42,7 @@ export interface OidcAuthenticator extends TokenAuthenticator {
  * keys.
  */
 export function oidcAuthenticator(options: OidcOptions, tools: OidcTools): OidcAuthenticator {
-  const { clock, log, metrics, egress, keepsMissingGroups } = tools;
+  const { clock, log, metrics, egress } = tools;
   const { issuerUrl: url, discoveryUrl, authority } = options;
   const readUser = userReader(options.mapping);
 
@@ -73,13 +72,8 @@ export function oidcAuthenticator(options: OidcOptions, tools: OidcTools): OidcA
       const issuer = unverifiedPart(token, 'payload')?.['iss'];
       if (!namesOf(url).some((name) => name === issuer)) return undefined;
       try {
-        const { claims, ...notes } = await withDistributedGroups(
-          await verify(token, url),
-          options.mapping,
-          fetchClaims,
-          keepsMissingGroups,
-        );
-        return { user: readUser(claims), audiences: [], ...notes };
+        const claims = await withDistributedGroups(await verify(token, url), options.mapping, fetchClaims);
+        return { user: readUser(claims), audiences: [] };
       } catch (error) {
         log.warn({ err: error, issuer: url }, 'token not accepted');
         throw error instanceof TokenRejectedError ? error : new TokenRejectedError(`oidc: verify token: ${errorMessage(error)}`);

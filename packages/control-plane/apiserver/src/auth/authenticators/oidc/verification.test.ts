@@ -7,7 +7,6 @@ import { oidcDiscoveryRetryMs, oidcKeysMaxAgeMs, oidcKeysRefreshMinMs } from '..
 import { JwtSigner, userNamed } from '../../../testing/auth-requests.js';
 import type { Loose } from '../../../testing/registries.js';
 import { type OidcOptions, oidcAuthenticator } from './index.js';
-import { withoutAccountTokens } from './without-account-tokens.js';
 
 const first = new JwtSigner('first');
 const second = new JwtSigner('second');
@@ -140,13 +139,4 @@ test('the access token for distributed groups goes only to its own origin, over 
   await assert.rejects(verify(withGroupsAt({ endpoint: 'http://id.invalid/ann', access_token: 'secret' })), /not https/);
   const authorized = requests.filter(({ authorization }) => authorization !== undefined);
   assert.deepEqual(authorized, [{ url: `${issuer}/ann`, authorization: 'Bearer secret' }]);
-});
-
-test("OIDC never accepts this cluster's service account tokens, but may accept another cluster's", async () => {
-  const oidc = { name: 'oidc', authenticateToken: () => ({ user: userNamed('ann'), audiences: [] }) };
-  const { authenticateToken } = withoutAccountTokens(oidc, ['https://former.invalid', issuer]);
-  const ofAccount = { ...claims, 'kubernetes.io': { namespace: 'shop' } };
-  assert.equal(await authenticateToken(first.sign(ofAccount), []), undefined);
-  assert.ok(await authenticateToken(first.sign({ ...ofAccount, iss: 'https://other-cluster.invalid' }), []));
-  assert.ok(await authenticateToken(first.sign(claims), []));
 });

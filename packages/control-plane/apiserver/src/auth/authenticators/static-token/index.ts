@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto';
 import { type Logger, silentLogger } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
-import { type ReportMistake, rejectMistake } from '../../../config-mistakes.js';
 import { type UserInfo, withAuthenticatedGroup } from '../../../requests/user-info.js';
 import type { TokenAuthenticator } from '../authenticator.js';
 
@@ -11,12 +10,7 @@ import type { TokenAuthenticator } from '../authenticator.js';
  * @param path used in error messages
  * @throws ConfigError for a line that has too few columns
  */
-export function staticTokenAuthenticator(
-  csv: string,
-  path: string,
-  log: Logger = silentLogger,
-  reportNonportable: ReportMistake = rejectMistake,
-): TokenAuthenticator {
+export function staticTokenAuthenticator(csv: string, path: string, log: Logger = silentLogger): TokenAuthenticator {
   const users = new Map<string, UserInfo>();
   for (const [index, line] of csv.split(/\r?\n/).entries()) {
     if (line.trim() === '' || line.startsWith('#')) continue;
@@ -28,7 +22,7 @@ export function staticTokenAuthenticator(
 
     const problem = `${path}:${index + 1}: want at least three columns: token, user name, user uid`;
     if (username === '') throw new ConfigError(problem);
-    if (uid === undefined && !line.trimEnd().endsWith(',')) reportNonportable(problem);
+    if (uid === undefined && !line.trimEnd().endsWith(',')) throw new ConfigError(problem);
 
     const key = digest(token);
     if (users.has(key)) log.warn({ path, line: index + 1 }, 'duplicate token; the last line counts');
