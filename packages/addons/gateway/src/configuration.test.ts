@@ -56,8 +56,6 @@ function open(world: World) {
     ownership: new Ownership({
       ages: { data: {}, set: assert.fail },
       hostnames: { records: new Map() },
-      isEnforced: () => true,
-      needsConsent: () => true,
     }),
     placement: { sharedAddresses: [], hasOnlyNodePorts: false, hasService: () => false },
     accessWatches: { update() {} },
@@ -81,7 +79,6 @@ function open(world: World) {
     certificates,
     accessProblemsOf: () => [],
     crossingsOf: () => [],
-    trustsNamespaces: () => false,
     addresses: () => [],
     log: silentLogger,
   });

@@ -157,8 +157,7 @@ export class Configuration {
 
   /** A Gateway with its own address shares nothing. */
   #ownershipOf(entryId: string): Ownership | undefined {
-    const { ownership } = this.#deps;
-    return isSharedEntry(entryId) && ownership.isEnforced() ? ownership : undefined;
+    return isSharedEntry(entryId) ? this.#deps.ownership : undefined;
   }
 
   async #updateIngresses(): Promise<void> {

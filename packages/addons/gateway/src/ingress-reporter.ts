@@ -26,8 +26,6 @@ export interface IngressReporterDeps {
   readonly backends: Pick<Backends, 'find' | 'findOrigin' | 'serviceNamed' | 'aliasOf'>;
   /** Describes how a backend leaves its namespace. */
   crossingsOf(backend: Backend): readonly string[];
-  /** Whether the cluster keeps trusted namespaces, so that such backends are still served. */
-  trustsNamespaces(): boolean;
   readonly certificates: Pick<Certificates, 'problemOf'>;
   /** Describes the Secrets that access restrictions need and cannot use. */
   accessProblemsOf(access: Access): readonly string[];
@@ -180,12 +178,9 @@ export class IngressReporter {
     const of = (kind: HostNotice['kind']) => notices.filter((notice) => notice.kind === kind).map(({ message }) => message);
     const unusable = backends.flatMap((found) => (typeof found === 'string' ? found : (found.problem ?? [])));
     const crossings = backends.flatMap((found) => (typeof found === 'string' ? [] : this.#deps.crossingsOf(found)));
-    const [tolerated, refused] = this.#deps.trustsNamespaces() ? [crossings, []] : [[], crossings];
-    const { legacyReason, legacyAnnotation, sharedReason } = gatewaySharing;
     return {
-      Rejected: list('', [...unusable, ...refused, ...problems, ...of('rejected')]),
-      [legacyReason]: list(`this works only while the cluster keeps ${legacyAnnotation}: `, [...tolerated, ...of('tolerated')]),
-      [sharedReason]: list('', of('shared')),
+      Rejected: list('', [...unusable, ...crossings, ...problems, ...of('rejected')]),
+      [gatewaySharing.sharedReason]: list('', of('shared')),
     };
   }
 

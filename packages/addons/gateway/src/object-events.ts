@@ -5,14 +5,13 @@ import { eventMessageMax } from './limits.js';
 /** What there is to say about an object, by the reason of the event. An empty message says nothing. */
 export type Findings = Readonly<Record<string, string>>;
 
-const { legacyReason, legacyResolvedReason, sharedReason } = gatewaySharing;
+const { sharedReason } = gatewaySharing;
 
 const rejections = ['Rejected', 'RouteClosed'];
 
 /** The event that follows when none of the reasons applies any more. */
 const endings = [
   { after: rejections, reason: 'Accepted', message: 'the earlier problems are resolved' },
-  { after: [legacyReason], reason: legacyResolvedReason, message: 'this no longer depends on trusted namespaces' },
   { after: [sharedReason], reason: sharedReason, message: 'no other namespace names its hosts' },
 ];
 

@@ -23,7 +23,7 @@ interface SettingsListeners {
   rejected(configMap: Persisted<ConfigMap>, message: string): void;
 }
 
-/** The cluster's settings for all gateways: a ConfigMap, and the behaviors that it keeps from an earlier release. */
+/** The cluster's settings for all gateways: a ConfigMap, and the annotations of Namespaces. */
 export class Settings {
   values: SettingValues = {};
   readonly namespaces: Informer<Namespace>;
@@ -40,8 +40,7 @@ export class Settings {
       deleted: () => apply(),
     });
     this.namespaces = factory.informer(resourceTypes.namespaces);
-    const matters = (object: Persisted<Namespace>) =>
-      object.metadata.name === namespace || gatewaySharing.allowClusterBackends in (object.metadata.annotations ?? {});
+    const matters = (object: Persisted<Namespace>) => gatewaySharing.allowClusterBackends in (object.metadata.annotations ?? {});
     const onNamespace = (...versions: Persisted<Namespace>[]) => versions.some(matters) && changed();
     this.namespaces.addHandler({ added: onNamespace, updated: onNamespace, deleted: onNamespace });
   }
@@ -49,10 +48,6 @@ export class Settings {
   /** Whether an administrator lets the backends of a namespace be anywhere in the cluster. */
   readonly allowsClusterBackends = (name: string): boolean =>
     this.namespaces.get(name)?.metadata.annotations?.[gatewaySharing.allowClusterBackends] === 'true';
-
-  keepsLegacy(annotation: `legacy.flotilla.local/${'unowned-hostnames' | 'local-backends' | 'trusted-namespaces'}`): boolean {
-    return this.namespaces.get(namespace)?.metadata.annotations?.[annotation] === 'true';
-  }
 
   /** @returns the problems. A key with an invalid value keeps its previous one. */
   #read(data: Readonly<Record<string, string>>): readonly string[] {

@@ -18,7 +18,6 @@ const names: Record<string, string> = {
   'mapped.test': '::ffff:192.0.2.10',
   'pod.test': '198.51.100.7',
   'service.test': '203.0.113.5',
-  'local.test': '127.0.0.1',
 };
 
 const put = (kind: keyof typeof kinds, apiVersion: string, metadata: object, body: object = {}) =>
@@ -147,16 +146,6 @@ test('no field reaches another namespace or a node', async (t) => {
   }
 });
 
-test('a cluster that keeps trusted namespaces serves such backends, with a warning', async () => {
-  annotateNamespace('kube-system', { [gatewaySharing.legacyAnnotation]: 'true' });
-  await responds('field-0', 200);
-  await gateway.warned('field-0', /^NeedsTrustedNamespaces: .*allow-namespaces/);
-  await gateway.warned('field-3', /^NeedsTrustedNamespaces: .*port of a node/);
-  await gateway.warned('field-9', /^NeedsTrustedNamespaces: .*port of a node/);
-  annotateNamespace('kube-system', {});
-  await responds('field-0', 503);
-});
-
 test("a Service's owner can let another namespace use it, as a backend and for logins", async () => {
   const service = fixture.storage.get(kinds.services, 'shop', 'admin');
   put(
@@ -170,17 +159,12 @@ test("a Service's owner can let another namespace use it, as a backend and for l
   await gateway.warned('field-10', /^Accepted/);
 });
 
-test('an administrator can exempt a namespace, whose connections no other namespace reuses', async () => {
-  annotateNamespace('kube-system', { 'legacy.flotilla.local/local-backends': 'true' });
-  put('nodes', 'v1', { name: 'n2' }, { status: { addresses: [{ type: 'InternalIP', address: '127.0.0.1' }] } });
+test('an administrator can exempt a namespace', async () => {
+  alias('borrowed', 'own.default.svc', 'shop');
+  ingress('shop', 'borrowed', 'borrowed.shop');
+  await responds('borrowed.shop', 503);
   annotateNamespace('shop', { [gatewaySharing.allowClusterBackends]: 'true' });
-  for (const namespace of ['shop', 'default']) {
-    alias('local', 'local.test', namespace, shopPort);
-    ingress(namespace, 'local', `local.${namespace}`, { name: 'http' });
-  }
-  await gateway.warned('local', /port of a node/);
-  await responds('local.shop', 200);
-  assert.match((await gateway.get('local.default')).text, /inside the cluster/);
+  await responds('borrowed.shop', 200);
 });
 
 test("a node's port that leads to the gateway stays reachable, as a login on a public name needs", async () => {

@@ -37,7 +37,7 @@ interface Decision<Claim extends HostClaim> {
 }
 
 export interface HostOwnership<Claim extends HostClaim = HostClaim> extends Decision<Claim> {
-  /** The namespace whose consent others need; undefined if the host is free, or no consent is required. */
+  /** The namespace whose consent others need; undefined if the host is free. */
   readonly holder: string | undefined;
   /** All claims that match the host, with or without consent. */
   readonly named: readonly Claim[];
@@ -97,10 +97,10 @@ export class HostnameOwners<Claim extends HostClaim = HostClaim> {
   readonly #claims = new SetMap<string, Claim>();
   /** Has only claimed names as keys, because clients choose the others. */
   readonly #decided = new Map<string, HostOwnership<Claim>>();
-  #records: HostnameRecords | undefined;
+  #records: HostnameRecords;
 
-  /** @param records if set, a namespace needs the consent of a host's holder, and these come before all claims */
-  constructor(records?: HostnameRecords) {
+  /** @param records the recorded holders, which come before all claims */
+  constructor(records: HostnameRecords = new Map()) {
     this.#records = records;
   }
 
@@ -120,7 +120,7 @@ export class HostnameOwners<Claim extends HostClaim = HostClaim> {
     const known = this.#decided.get(host);
     if (known !== undefined) return known;
     const records = this.#records;
-    const names = [...namesMatching(host)].filter((name) => this.#claims.get(name).size > 0 || records?.has(name));
+    const names = [...namesMatching(host)].filter((name) => this.#claims.get(name).size > 0 || records.has(name));
     const [closest = ''] = names;
     // The wildcard of an Ingress covers only one label, so the names that are deeper have a decision of their own.
     const key = closest === host || closest === '' ? closest : `${closest} ${closest === wildcardOf(host)}`;
@@ -131,7 +131,7 @@ export class HostnameOwners<Claim extends HostClaim = HostClaim> {
 
   #decide(host: string, names: readonly string[]): HostOwnership<Claim> {
     const named = names.flatMap((name) => [...this.#claims.get(name)]).sort((a, b) => compareText(a.age, b.age));
-    const holder = this.#records && holderOf(host, named, this.#records);
+    const holder = holderOf(host, named, this.#records);
     const sharesWith = (namespace: string) => holder === undefined || consents(holder, namespace, named);
     // A wildcard certificate stays a fallback for everyone's hosts.
     const isFallback = (claim: Claim) => claim.use === 'certificate' && specificity(claim) < Number.MAX_SAFE_INTEGER;

@@ -66,6 +66,4 @@ export interface Backend {
   readonly problem?: string;
   /** Says that the `targetPort` of an ExternalName Service has no effect, unlike in ingress-nginx. */
   readonly ignoredTargetPort?: string;
-  /** Why the backend works only while the cluster keeps trusted namespaces. */
-  readonly tolerated?: string | undefined;
 }

@@ -7,16 +7,16 @@ import { first, hosts, intrude, paths, second, World } from '../testing/ownershi
 import { planRecords } from './plan-records.js';
 
 const daySeconds = 86_400;
-const newWorld = (needsConsent = true) => Object.assign(new World(), { needsConsent });
 
 /** @returns what the second namespace took while the first deleted and created its Ingress */
-async function takenWith(seed: number, needsConsent: boolean): Promise<readonly string[]> {
+async function takenWith(seed: number, assignee?: string): Promise<readonly string[]> {
   const random = seededRandom(seed);
-  const world = newWorld(needsConsent);
+  const world = new World();
   const [host, path] = [pick(random, hosts), pick(random, paths)];
   const create = () => world.ingress(first, 'site', host, path, { tls: [host] });
   await intrude(world, random, ['old.example']);
   await create();
+  if (assignee !== undefined) await world.sync({ [host]: assignee });
   const taken = new Set<string>();
   for (let step = 0, exists = true; step < 20; step++) {
     world.seconds += pick(random, [0, 1, daySeconds]);
@@ -37,18 +37,18 @@ test(
   'without consent, a second namespace gets nothing of a host, even while its Ingress is deleted and created again',
   requires(longRun),
   async () => {
-    for (let seed = 1; seed <= 30; seed++) assert.deepEqual(await takenWith(seed, true), [], `seed ${seed}`);
+    for (let seed = 1; seed <= 30; seed++) assert.deepEqual(await takenWith(seed), [], `seed ${seed}`);
   },
 );
 
-test('among trusted namespaces, the same objects take its paths, its site and its certificate', async () => {
+test('the same objects take its paths and its site once an administrator gives them the host', async () => {
   const kinds = new Set<string>();
-  for (let seed = 1; seed <= 10; seed++) for (const one of await takenWith(seed, false)) kinds.add(one);
+  for (let seed = 1; seed <= 10; seed++) for (const one of await takenWith(seed, second)) kinds.add(one);
   for (const kind of ['path', 'site', 'certificate']) assert.ok(kinds.has(kind), kind);
 });
 
 test('the owner sees who names its host, and its annotation admits them', async () => {
-  const world = newWorld();
+  const world = new World();
   const site = await world.ingress(first, 'site', 'c.test', '/');
   const blog = await world.ingress(second, 'blog', 'c.test', '/blog');
   assert.match(world.notices(blog).join(), /belongs to namespace "shop".*share-hosts/);
@@ -60,7 +60,7 @@ test('the owner sees who names its host, and its annotation admits them', async 
 });
 
 test("an owner's new Ingress comes before the older one of a guest", async () => {
-  const world = newWorld();
+  const world = new World();
   await world.ingress(first, 'site', 'c.test', '/', { guests: '*' });
   await world.ingress(second, 'root', 'c.test', '/', { tls: ['c.test'] });
   await world.delete('Ingress', first, 'site');
@@ -72,7 +72,7 @@ test("an owner's new Ingress comes before the older one of a guest", async () =>
 });
 
 test('a name below an older wildcard needs consent, and then belongs to the namespace that took it', async () => {
-  const world = newWorld();
+  const world = new World();
   await world.ingress(first, 'all', '*.shop.test', '/');
   await world.ingress(second, 'a', 'a.shop.test', '/');
   await world.ingress(second, 'deep', 'x.y.shop.test', '/');
@@ -85,7 +85,7 @@ test('a name below an older wildcard needs consent, and then belongs to the name
 
 for (const listener of ['', 'a.shop.test', '*.shop.test']) {
   test(`allowedRoutes is the consent of a listener for "${listener}"`, async () => {
-    const world = newWorld();
+    const world = new World();
     await world.gateway(first, listener, ['HTTP'], 'All');
     const own = await world.route(first, 'a.shop.test', { path: { value: '/' } });
     const guest = await world.route(second, 'a.shop.test', { path: { value: '/api' } }, first);
@@ -96,7 +96,7 @@ for (const listener of ['', 'a.shop.test', '*.shop.test']) {
 }
 
 test("an owner may move its host to a route of another namespace's Gateway, whose other routes still need consent", async () => {
-  const world = newWorld();
+  const world = new World();
   await world.ingress(first, 'site', 'c.test', '/');
   await world.gateway('infra', '', ['HTTP'], 'All');
   await world.route(second, 'c.test', { path: { value: '/api' } }, 'infra');
@@ -116,7 +116,7 @@ const endings: Readonly<Record<string, (world: World) => Promise<void>>> = {
 };
 for (const [when, end] of Object.entries(endings)) {
   test(`ownership ends ${when}`, async () => {
-    const world = newWorld();
+    const world = new World();
     await world.ingress(first, 'site', 'c.test', '/');
     await world.ingress(second, 'site', 'c.test', '/');
     await world.delete('Ingress', first, 'site');
@@ -127,20 +127,13 @@ for (const [when, end] of Object.entries(endings)) {
   });
 }
 
-test('trusted namespaces are told what needs consent, and opting in keeps the recorded order of their claims', async () => {
-  const world = newWorld(false);
+test('in a cluster without records of hostnames, the recorded order of claims decides the owner', async () => {
+  const world = new World();
   await world.ingress(second, 'blog', 'old.test', '/');
-  const fallback = await world.ingress('third', 'rest', '', '/');
   world.seconds++;
-  const site = await world.ingress(first, 'site', 'c.test', '/shop');
-  const blog = await world.ingress(second, 'blog', 'c.test', '/blog');
-  assert.equal(world.serving('c.test', '/blog'), second);
-  assert.match(world.notices(blog, 'tolerated').join(), /belongs to namespace "shop"/);
-  assert.match(world.notices(fallback, 'tolerated').join(), /remaining paths of host "c.test"/);
-  assert.deepEqual(world.notices(site, 'tolerated'), []);
-  assert.equal(world.hostnames.records.size, 0);
-  world.needsConsent = true;
-  await world.restart().then(() => world.sync());
+  await world.ingress(first, 'site', 'c.test', '/shop');
+  await world.ingress(second, 'blog', 'c.test', '/blog');
+  await world.restart().then(() => world.sync({ 'c.test': null }));
   assert.equal(world.hostnames.records.get('c.test')?.namespace, first);
   assert.equal(world.serving('c.test', '/blog'), undefined);
 });

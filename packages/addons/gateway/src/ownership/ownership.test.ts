@@ -5,15 +5,19 @@ import { longRun, requires } from '@flotilla/testing';
 import { first, hosts, intrude, paths, second, World } from '../testing/ownership-world.js';
 
 /** @returns a description of each thing that the second namespace took */
-async function takenWith(seed: number, isEnforced: boolean): Promise<readonly string[]> {
+async function takenWith(seed: number, isReassigned = false): Promise<readonly string[]> {
   const random = seededRandom(seed);
   const of = <T>(...items: T[]) => pick(random, items);
-  const world = Object.assign(new World(), { isEnforced });
+  const world = new World();
   for (let step = 0; step < 4; step++) await intrude(world, random, ['old.example']);
   world.seconds += of(0, 1);
   const own = ['i', 'j'].map((name) => ({ name, host: of(...hosts), path: of(...paths) }));
   for (const { name, host, path } of own)
-    await world.ingress(first, name, host, path, { pathType: of('Prefix', 'Exact'), tls: of([], [host], ['*.shop.test']) });
+    await world.ingress(first, name, host, path, {
+      pathType: of('Prefix', 'Exact'),
+      tls: of([], [host], ['*.shop.test']),
+      guests: '*',
+    });
   const listener = of('none', '', 'a.shop.test', '*.shop.test');
   if (listener !== 'none') {
     await world.gateway(first, listener, of(['HTTP'], ['HTTPS']));
@@ -22,6 +26,7 @@ async function takenWith(seed: number, isEnforced: boolean): Promise<readonly st
   const reserved = listener === 'none' ? [] : hosts.slice(0, listener.startsWith('*') ? 2 : 1);
   const named = [...reserved, ...own.map(({ host }) => host)];
   const certified = named.filter((host) => world.certifying(host) === first);
+  if (isReassigned) await world.sync(Object.fromEntries(hosts.map((host) => [host, second])));
   const taken = new Set<string>();
   for (let step = 0; step < 20; step++) {
     world.seconds += of(0, 1);
@@ -45,19 +50,19 @@ test(
   'a second namespace never takes a hostname, path or certificate, by new objects, edits of older ones or a restart',
   requires(longRun),
   async () => {
-    for (let seed = 1; seed <= 40; seed++) assert.deepEqual(await takenWith(seed, true), [], `seed ${seed}`);
+    for (let seed = 1; seed <= 40; seed++) assert.deepEqual(await takenWith(seed), [], `seed ${seed}`);
   },
 );
 
-test('in a cluster that keeps unowned hostnames, the same objects take each of them', async () => {
+test('the same objects take each of them once an administrator reassigns the hosts', async () => {
   const kinds = new Set<unknown>();
-  for (let seed = 1; seed <= 10; seed++) for (const one of await takenWith(seed, false)) kinds.add(one.split(' ')[0]);
-  assert.deepEqual([...kinds].sort(), ['certificate', 'challenge', 'hostname', 'path']);
+  for (let seed = 1; seed <= 10; seed++) for (const one of await takenWith(seed, true)) kinds.add(one.split(' ')[0]);
+  assert.deepEqual([...kinds].sort(), ['certificate', 'challenge', 'clients', 'hostname', 'path']);
 });
 
-test('Ingresses of two trusted namespaces share a host by different paths, and the later one is told what it lost', async () => {
+test('Ingresses of two namespaces share a host by different paths, and the later one is told what it lost', async () => {
   const world = new World();
-  await world.ingress(first, 'site', 'c.test', '/', { tls: ['c.test'] });
+  await world.ingress(first, 'site', 'c.test', '/', { tls: ['c.test'], guests: '*' });
   const api = await world.ingress(second, 'api', 'c.test', '/api', { tls: ['c.test'] });
   const root = await world.ingress(second, 'root', 'c.test', '/', { pathType: 'Exact' });
   assert.deepEqual([world.serving('c.test', '/'), world.serving('c.test', '/api/x')], [first, second]);
@@ -74,19 +79,18 @@ test("an Ingress may use a listener's hostname once allowedRoutes admits its nam
   assert.deepEqual([world.serving('a.shop.test', '/'), world.notices(ingress)], [second, []]);
 });
 
-test("among trusted namespaces, an Ingress's wildcard is a fallback, whose certificate also serves the hosts of other namespaces", async () => {
+test("an Ingress's shared wildcard is a fallback, whose certificate also serves the hosts of other namespaces", async () => {
   const world = new World();
-  await world.ingress(first, 'all', '*.shop.test', '/', { tls: ['*.shop.test'] });
+  await world.ingress(first, 'all', '*.shop.test', '/', { tls: ['*.shop.test'], guests: '*' });
   await world.ingress(second, 'a', 'a.shop.test', '/');
   assert.deepEqual([world.serving('a.shop.test', '/'), world.certifying('a.shop.test')], [second, first]);
 });
 
-test('among trusted namespaces, a host that its owner gives up goes to the next namespace, and a dropped claim leaves no record', async () => {
+test('a dropped claim leaves no record', async () => {
   const world = new World();
   await world.ingress(first, 'site', 'c.test', '/');
   await world.ingress(second, 'site', 'c.test', '/');
   await world.ingress(first, 'site', 'd.test', '/');
-  assert.equal(world.serving('c.test', '/'), second);
   await world.ingress(second, 'site', 'e.test', '/');
   assert.deepEqual(Object.values(world.records.data), ['']);
 });

@@ -5,7 +5,7 @@ import { acmeChallengePrefix } from '../forward/paths.js';
 import type { MatchableRequest } from '../routing/request-match.js';
 import { isSharedEntry, type Rule } from '../routing/rule.js';
 import { type ChallengeClaim, challengeProblem, isChallengeRule, maySolve } from './challenges.js';
-import { consentProblem, fallbackProblem, otherUsers } from './host-reports.js';
+import { consentProblem, otherUsers } from './host-reports.js';
 import type { RecordFacts } from './plan-records.js';
 import { type AgeRecords, ClaimAges, type RankedClaim } from './seniority.js';
 
@@ -34,46 +34,31 @@ interface Source {
 /** What the owner of an object should know about its hosts. */
 export interface HostNotice {
   readonly uid: string;
-  /** `tolerated` is what only trusted namespaces allow. `shared` names the other users of a host. */
-  readonly kind: 'rejected' | 'tolerated' | 'shared';
+  /** `shared` names the other users of a host. */
+  readonly kind: 'rejected' | 'shared';
   readonly message: string;
 }
 
 interface OwnershipDeps {
   readonly ages: AgeRecords;
   readonly hostnames: { readonly records: HostnameRecords };
-  /** False while the cluster keeps unowned hostnames, where the best rule of any namespace wins. */
-  isEnforced(): boolean;
-  /** False while the cluster keeps trusted namespaces, which may add paths to each other's hosts. */
-  needsConsent(): boolean;
 }
 
 /** Decides who may use each hostname of the address that Ingresses and Gateways share, and whose certificates it has. */
 export class Ownership {
   readonly #deps: OwnershipDeps;
-  readonly #trusting = new HostnameOwners<SharedClaim>();
-  readonly #consenting = new HostnameOwners<SharedClaim>(new Map());
+  readonly #owners = new HostnameOwners<SharedClaim>();
   #hostnames: HostnameRecords = new Map();
   readonly #sources = new Map<string, Source>();
   readonly #records: AgeRecords;
   readonly #seniority: ClaimAges;
   #applied: AgeRecords['data'] = {};
   #clientAuthCount = 0;
-  readonly isEnforced: () => boolean;
 
   constructor(deps: OwnershipDeps) {
     this.#deps = deps;
     this.#records = deps.ages;
     this.#seniority = new ClaimAges(deps.ages);
-    this.isEnforced = deps.isEnforced;
-  }
-
-  get needsConsent(): boolean {
-    return this.isEnforced() && this.#deps.needsConsent();
-  }
-
-  get #owners(): HostnameOwners<SharedClaim> {
-    return this.needsConsent ? this.#consenting : this.#trusting;
   }
 
   /**
@@ -92,7 +77,7 @@ export class Ownership {
       before.flatMap(({ ranked }) => ranked),
       next.flatMap(({ ranked }) => ranked),
       (uid) => {
-        if (isFirst || !this.isEnforced()) return 'listed';
+        if (isFirst) return 'listed';
         return known.has(uid) ? 'edited' : 'created';
       },
     );
@@ -106,7 +91,7 @@ export class Ownership {
       return source;
     });
     const [lost, gained] = [before.flatMap(({ claims }) => claims), after.flatMap(({ claims }) => claims)];
-    for (const owners of [this.#trusting, this.#consenting]) owners.update(lost, gained);
+    this.#owners.update(lost, gained);
     this.#clientAuthCount += gained.filter((claim) => claim.clientAuth).length - lost.filter((claim) => claim.clientAuth).length;
     const affected = this.#sharingHostsWith([...[...lost, ...gained].map(({ host }) => host), ...this.#adoptHostnames()]);
     return { removed: before.flatMap(({ rules }) => rules), added: after.flatMap(({ rules }) => rules), affected };
@@ -139,11 +124,11 @@ export class Ownership {
 
   /** What `planRecords` needs to know; undefined unless it is up to date with these records. */
   recordFacts(records: HostnameRecords): Pick<RecordFacts, 'records' | 'claims' | 'holderOf'> | undefined {
-    if (!this.needsConsent || records !== this.#hostnames) return undefined;
+    if (records !== this.#hostnames) return undefined;
     const claims = [...this.#sources.values()]
       .flatMap((source) => source.claims)
       .filter(({ host, use }) => use !== 'certificate' || !host.startsWith('*'));
-    return { records, claims, holderOf: (host) => this.#consenting.of(host).holder };
+    return { records, claims, holderOf: (host) => this.#owners.of(host).holder };
   }
 
   /** The namespaces whose certificates a host may get, in order. */
@@ -164,47 +149,29 @@ export class Ownership {
 
   /** Describes the claims of a source that others have made first, or have made too. */
   noticesOf(key: string): readonly HostNotice[] {
-    const { claims = [], rules = [], solvers = [] } = this.#sources.get(key) ?? {};
-    const { needsConsent } = this;
+    const { claims = [], solvers = [] } = this.#sources.get(key) ?? {};
     const notice = (uid: string, kind: HostNotice['kind'], message: string | undefined) =>
       message ? [{ uid, kind, message }] : [];
 
     const ofClaims = claims.flatMap((claim) => {
-      const consent = consentProblem(claim, this.#consenting);
       const conflict = claim.use === 'elsewhere' ? undefined : (this.#conflictOf(claim) ?? this.#clientAuthConflictOf(claim));
       const isReserved = this.#owners.of(claim.host).reservedAgainst(claim.namespace) !== undefined;
       return [
-        ...notice(claim.uid, 'rejected', needsConsent && !isReserved ? (consent ?? conflict) : conflict),
-        ...notice(claim.uid, 'tolerated', this.#deps.needsConsent() || isReserved ? undefined : consent),
-        ...notice(claim.uid, 'shared', otherUsers(claim, this.#consenting, needsConsent)),
+        ...notice(claim.uid, 'rejected', isReserved ? conflict : (consentProblem(claim, this.#owners) ?? conflict)),
+        ...notice(claim.uid, 'shared', otherUsers(claim, this.#owners)),
       ];
     });
-
-    const ofChallenges = solvers.flatMap((rule) => {
-      if (!this.isEnforced()) return [];
-      const problem = challengeProblem(rule, this.#owners);
-      if (problem !== undefined) return notice(rule.owner.uid, 'rejected', problem);
-      return notice(rule.owner.uid, 'tolerated', challengeProblem(rule, this.#consenting));
-    });
-    if (this.#deps.needsConsent()) return [...ofClaims, ...ofChallenges];
-
-    let all: readonly Rule[] | undefined;
-    const allRules = () => (all ??= [...this.#sources.values()].flatMap((source) => source.rules.filter(isShared)));
-    const distinct = new Map(rules.filter(isShared).map((rule) => [`${rule.owner.uid} ${rule.host}`, rule]));
-    const ofRules = [...distinct.values()].flatMap((rule) =>
-      notice(rule.owner.uid, 'tolerated', fallbackProblem(rule, allRules, this.#consenting)),
-    );
-    return [...ofClaims, ...ofChallenges, ...ofRules];
+    const ofChallenges = solvers.flatMap((rule) => notice(rule.owner.uid, 'rejected', challengeProblem(rule, this.#owners)));
+    return [...ofClaims, ...ofChallenges];
   }
 
   #conflictOf({ host, namespace, use }: SharedClaim): string | undefined {
     const { reservedAgainst, certificateHolder } = this.#owners.of(host);
     const listener = reservedAgainst(namespace);
-    const note = this.isEnforced() ? '' : ' (not enforced while the cluster keeps legacy.flotilla.local/unowned-hostnames)';
     if (listener !== undefined)
-      return `host "${host}" belongs to Gateway "${listener.namespace}/${listener.name}": use another host, or admit this namespace in the listener's allowedRoutes${note}`;
+      return `host "${host}" belongs to Gateway "${listener.namespace}/${listener.name}": use another host, or admit this namespace in the listener's allowedRoutes`;
     if (use !== 'certificate' || certificateHolder === namespace) return undefined;
-    return `the certificate of namespace "${certificateHolder}" takes precedence for host "${host}": remove this one${note}`;
+    return `the certificate of namespace "${certificateHolder}" takes precedence for host "${host}": remove this one`;
   }
 
   #clientAuthConflictOf({ host, clientAuth }: SharedClaim): string | undefined {
@@ -230,7 +197,7 @@ export class Ownership {
     const [before, { records }] = [this.#hostnames, this.#deps.hostnames];
     if (records === before) return [];
     this.#hostnames = records;
-    this.#consenting.setRecords(records);
+    this.#owners.setRecords(records);
     return [...before.keys(), ...records.keys()].filter((host) => before.get(host)?.namespace !== records.get(host)?.namespace);
   }
 
@@ -238,10 +205,7 @@ export class Ownership {
     const hosts = new Set(names);
     if (hosts.size === 0) return [];
     const suffixes = [...hosts].filter((host) => host.startsWith('*')).map((host) => host.slice(1));
-    // `fallbackProblem` depends on every other host.
-    const isFallback = (host: string) => !this.#deps.needsConsent() && (host === '' || host.startsWith('*'));
-    const isAffected = ({ host }: SharedClaim | Rule) =>
-      hosts.has(host) || isFallback(host) || suffixes.some((suffix) => host.endsWith(suffix));
+    const isAffected = ({ host }: SharedClaim | Rule) => hosts.has(host) || suffixes.some((suffix) => host.endsWith(suffix));
     return [...this.#sources]
       .filter(([, source]) => source.claims.some(isAffected) || source.solvers.some(isAffected))
       .map(([key]) => key);

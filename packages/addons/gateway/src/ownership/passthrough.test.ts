@@ -4,11 +4,10 @@ import { first, second, World } from '../testing/ownership-world.js';
 
 const host = 'a.shop.test';
 const annotations = { 'ssl-passthrough': 'true' };
-const newWorld = () => Object.assign(new World(), { needsConsent: true });
 const receiver = (world: World) => world.configuration.passthroughOf(host).destination?.namespace;
 
 test("neither a solver nor another namespace's restrictions end the owner's passthrough", async () => {
-  const world = newWorld();
+  const world = new World();
   const site = await world.ingress(first, 'site', host, '/', { annotations, guests: '*' });
   const restricted = { annotations: { 'whitelist-source-range': '0.0.0.0/0,::/0' } };
   const solver = await world.ingress(first, 'solver', host, '/.well-known/acme-challenge/a', restricted);
@@ -17,17 +16,15 @@ test("neither a solver nor another namespace's restrictions end the owner's pass
   assert.match(world.notices(guest).join(), /"a.shop.test\/blog" gets no HTTPS requests/);
 });
 
-for (const needsConsent of [true, false]) {
-  test(`a ${needsConsent ? 'guest' : 'trusted namespace'} cannot take the connections of a host`, async () => {
-    const world = Object.assign(new World(), { needsConsent });
-    await world.ingress(first, 'site', host, '/shop', { guests: '*' });
-    const guest = await world.ingress(second, 'all', host, '/', { annotations, tls: ['*.shop.test'] });
-    assert.equal(receiver(world), undefined);
-    assert.match(world.notices(guest).join(), /only its owner, namespace "shop"/);
-    await world.delete('Ingress', first, 'site');
-    assert.equal(receiver(world), needsConsent ? undefined : second);
-  });
-}
+test('a guest cannot take the connections of a host', async () => {
+  const world = new World();
+  await world.ingress(first, 'site', host, '/shop', { guests: '*' });
+  const guest = await world.ingress(second, 'all', host, '/', { annotations, tls: ['*.shop.test'] });
+  assert.equal(receiver(world), undefined);
+  assert.match(world.notices(guest).join(), /only its owner, namespace "shop"/);
+  await world.delete('Ingress', first, 'site');
+  assert.equal(receiver(world), undefined);
+});
 
 test('passthrough never bypasses a restriction of the owner', async () => {
   for (const restriction of [
@@ -38,7 +35,7 @@ test('passthrough never bypasses a restriction of the owner', async () => {
     { 'denylist-source-range': '192.0.2.0/24' },
     { 'server-snippet': 'deny all;' },
   ]) {
-    const world = newWorld();
+    const world = new World();
     await world.ingress(first, 'site', host, '/', { annotations: { ...annotations, ...restriction } });
     assert.equal(receiver(world), undefined);
     const site = await world.ingress(first, 'site', host, '/', { annotations });
@@ -54,7 +51,7 @@ test('passthrough without a single host or the root path is reported', async () 
     ['', '/'],
     [host, '/api'],
   ] as const) {
-    const world = newWorld();
+    const world = new World();
     await world.ingress(first, 'site', name, path, { annotations });
     assert.equal(world.configuration.passthroughOf(name).destination, undefined);
     assert.match(world.configuration.ingress('shop/site')?.compiled?.problems.join() ?? '', /ssl-passthrough needs/);
@@ -62,7 +59,7 @@ test('passthrough without a single host or the root path is reported', async () 
 });
 
 test("the owner's other Ingresses are warned only if they lose requests to another backend", async () => {
-  const world = newWorld();
+  const world = new World();
   const backend = { service: { name: 'other', port: { number: 80 } } };
   const put = (name: string, spec: object) => world.put('Ingress', first, name, { ingressClassName: 'ours', ...spec });
   await world.ingress(first, 'site', host, '/', { annotations });
@@ -74,7 +71,7 @@ test("the owner's other Ingresses are warned only if they lose requests to anoth
 });
 
 test("a guest's passthrough beside the owner's is reported as not its own to set", async () => {
-  const world = newWorld();
+  const world = new World();
   await world.ingress(first, 'site', host, '/', { annotations, guests: '*' });
   const guest = await world.ingress(second, 'site', host, '/', { annotations });
   assert.equal(receiver(world), first);

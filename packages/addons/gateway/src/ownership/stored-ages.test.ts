@@ -5,7 +5,7 @@ import { claimsConfigMap } from '@flotilla/controller-kit';
 import { eventually } from '@flotilla/testing';
 import { TestGateway } from '../testing/test-gateway.js';
 
-test('a gateway that starts later knows that an older Ingress named the host second, unless the cluster keeps unowned hostnames', async (t) => {
+test('a gateway that starts later knows that an older Ingress named the host second', async (t) => {
   const { namespace, name } = claimsConfigMap;
   const gateway = await TestGateway.start(({ storage }) => storage.create(kinds.configMaps, namespace, { metadata: { name } }));
   t.after(() => gateway.stop());
@@ -37,7 +37,4 @@ test('a gateway that starts later knows that an older Ingress named the host sec
   storage.create(kinds.ingresses, 'default', { metadata: { name: 'exact' }, spec: { ...spec, rules } });
   await gateway.warned('exact', /conflicts/);
   assert.equal((await gateway.get('shop')).text, 'shop');
-  const annotations = { 'legacy.flotilla.local/unowned-hostnames': 'true' };
-  storage.create(kinds.namespaces, '', { metadata: { name: namespace, annotations } });
-  await eventually('the more specific rule wins', async () => (await gateway.get('shop')).text === 'default');
 });

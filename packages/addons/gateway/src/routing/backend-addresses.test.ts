@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { kinds } from '@flotilla/api';
 import { testClock } from '@flotilla/client/testing';
+import { poolKeyOf } from '../forward/backend.js';
 import { Forwarder } from '../forward/forwarder.js';
 import { testDialer } from '../testing/test-dialer.js';
 import { TestGateway } from '../testing/test-gateway.js';
@@ -17,7 +18,7 @@ before(async () => {
 after(() => gateway.stop());
 
 test('loopback and link-local addresses are rejected in every notation, without a connection', () => {
-  const addresses = new BackendAddresses({ isLenient: () => false, isolation, resolve: assert.fail });
+  const addresses = new BackendAddresses({ isolation, resolve: assert.fail });
   for (const host of [
     '127.1',
     '2130706433',
@@ -34,10 +35,8 @@ test('loopback and link-local addresses are rejected in every notation, without 
   for (const host of ['192.0.2.7', '2001:db8::7']) assert.deepEqual(addresses.endpoint(host, 80, 'default'), { host, port: 80 });
 });
 
-test('a name is checked after it is resolved, for both versions of HTTP, unless the cluster keeps local backends', async (t) => {
-  let isLenient = false;
+test('a name is checked after it is resolved, for both versions of HTTP', async (t) => {
   const endpoint = new BackendAddresses({
-    isLenient: () => isLenient,
     isolation,
     resolve: async () => [{ address: '127.0.0.1', family: 4 }],
   }).endpoint('app.test', port, 'default');
@@ -51,8 +50,20 @@ test('a name is checked after it is resolved, for both versions of HTTP, unless 
   });
   const get = async (path: string) => (await gateway.get('any', path, { host: '127.0.0.1', port: front })).text;
   for (const path of ['/1', '/2']) assert.match(await get(path), /resolves to a loopback/);
-  isLenient = true;
-  assert.equal(await get('/1'), 'served');
+});
+
+test('a name inside the cluster resolves only for an exempt namespace, whose connections no other namespace reuses', async () => {
+  const addresses = new BackendAddresses({
+    isolation: { appliesTo: (namespace) => namespace !== 'exempt', ready: async () => {}, addressProblem: () => 'a node' },
+    resolve: async () => [{ address: '192.0.2.10', family: 4 }],
+  });
+  const [exempt, confined] = ['exempt', 'confined'].map((namespace) => addresses.endpoint('node.test', 80, namespace));
+  assert.ok(typeof exempt === 'object' && typeof confined === 'object');
+  const resolved = ({ host, lookup }: typeof exempt) =>
+    new Promise<string>((resolve) => lookup?.(host, {}, (error, address) => resolve(String(error ?? address))));
+  assert.equal(await resolved(exempt), '192.0.2.10');
+  assert.match(await resolved(confined), /inside the cluster/);
+  assert.notEqual(poolKeyOf({ endpoint: exempt, tls: undefined }), poolKeyOf({ endpoint: confined, tls: undefined }));
 });
 
 test("an FQDN EndpointSlice cannot reach the gateway's loopback", async () => {

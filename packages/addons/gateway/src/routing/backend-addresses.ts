@@ -14,8 +14,6 @@ const linkLocal = new SourceRanges('169.254.0.0/16, fe80::/10, fd00:ec2::254, 10
 type Resolve = (name: string, options: LookupOptions & { all: true }) => Promise<LookupAddress[]>;
 
 interface BackendAddressesDeps {
-  /** Whether the cluster keeps the behavior of an earlier release, which rejects only literal loopback hosts. */
-  isLenient(): boolean;
   readonly isolation: Pick<BackendIsolation, 'appliesTo' | 'ready' | 'addressProblem'>;
   readonly resolve?: Resolve;
 }
@@ -46,13 +44,13 @@ export class BackendAddresses {
     const { isolation } = this.#deps;
     const isIsolated = isolation.appliesTo(namespace);
     if (isName) return { host, port, lookup: this.#lookup(port, namespace), ...(isIsolated && { checkedFor: namespace }) };
-    if (!this.#permits(host)) return 'points at a link-local or cloud metadata address; use another host';
+    if (linkLocal.includes(host)) return 'points at a link-local or cloud metadata address; use another host';
     const problem = isIsolated && addressType === 'FQDN' ? isolation.addressProblem(host, port, namespace) : undefined;
     return problem ?? { host, port };
   }
 
   /**
-   * Resolves a host now, for a report, whether or not isolation is enforced. Never rejects.
+   * Resolves a host now, for a report. Never rejects.
    * @returns a phrase that says why the namespace must not use one of its addresses
    */
   async problemOf({ host, port }: Endpoint, namespace: string): Promise<string | undefined> {
@@ -61,10 +59,6 @@ export class BackendAddresses {
     const found = isIP(host) === 0 ? await resolve(host, { all: true }).catch(() => []) : [{ address: host }];
     if (found.length > 0) await isolation.ready();
     return found.map(({ address }) => isolation.addressProblem(address, port, namespace)).find(Boolean);
-  }
-
-  #permits(address: string): boolean {
-    return this.#deps.isLenient() || !(loopback.includes(address) || linkLocal.includes(address));
   }
 
   /** Checks the very addresses that are connected to, so that a name cannot change in between. */
@@ -89,7 +83,7 @@ export class BackendAddresses {
       throw new UnusableName(`the backend's hostname ${reason}`);
     };
     const found = await resolve(name, { ...options, all: true }).catch(() => fail("does not resolve on the gateway's host"));
-    const remote = found.filter(({ address }) => this.#permits(address));
+    const remote = found.filter(({ address }) => !loopback.includes(address) && !linkLocal.includes(address));
     if (remote.length === 0) fail('resolves to a loopback or link-local address, which the gateway does not connect to');
     const isIsolated = isolation.appliesTo(namespace);
     if (isIsolated) await isolation.ready();

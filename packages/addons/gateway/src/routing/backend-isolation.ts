@@ -4,8 +4,6 @@ import type { ClusterAddresses } from './cluster-addresses.js';
 
 interface BackendIsolationDeps {
   readonly cluster: Pick<ClusterAddresses, 'synced' | 'problemOf'>;
-  /** False while the cluster keeps trusted namespaces, in which case problems are only reported. */
-  isEnforced(): boolean;
   /** Whether an administrator lets the namespace's backends be anywhere in the cluster. */
   isExempt(namespace: string): boolean;
 }
@@ -18,9 +16,9 @@ export class BackendIsolation {
     this.#deps = deps;
   }
 
-  /** Whether the problems of a namespace's backends block their requests. */
+  /** Whether a namespace's backends are checked. */
   appliesTo(namespace: string): boolean {
-    return this.#deps.isEnforced() && !this.#deps.isExempt(namespace);
+    return !this.#deps.isExempt(namespace);
   }
 
   /** Waits briefly until addresses can be checked. Never rejects. */

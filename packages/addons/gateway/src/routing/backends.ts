@@ -19,7 +19,7 @@ interface BackendsDeps {
   readonly services: Informer<Service>;
   readonly slices: Informer<EndpointSlice>;
   readonly addresses: BackendAddresses;
-  readonly isolation: Pick<BackendIsolation, 'appliesTo' | 'serviceProblem'>;
+  readonly isolation: Pick<BackendIsolation, 'serviceProblem'>;
   readonly clusterDomain: string;
 }
 
@@ -124,10 +124,9 @@ export class Backends {
     }
     const service = this.#services.get(key);
     const problem = service && this.#isolation.serviceProblem(service, namespace);
-    if (problem !== undefined && this.#isolation.appliesTo(namespace)) return `${subject} ${problem}`;
+    if (problem !== undefined) return `${subject} ${problem}`;
     const found = aliases > aliasesMax ? `${subject} points at itself` : this.#find(key, port, 'TCP', aliases);
-    if (typeof found === 'string') return found;
-    return { ...found, isExternal: true, tolerated: problem === undefined ? found.tolerated : `${subject} ${problem}` };
+    return typeof found === 'string' ? found : { ...found, isExternal: true };
   }
 
   /** Whether a host is the `NAME.NAMESPACE` of a Service, which only a pod's DNS search list completes. */

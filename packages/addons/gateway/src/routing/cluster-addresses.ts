@@ -55,7 +55,7 @@ export class ClusterAddresses {
   #hasPod(node: Node, address: string): boolean {
     const cidrs = node.spec?.podCIDRs ?? [node.spec?.podCIDR ?? []].flat();
     if (cidrs.length === 0) return false;
-    // A CIDR in a notation that only a lenient API server accepts holds no pods.
+    // A stored CIDR may have leading zeros, and then holds no pods.
     const valid = cidrs.filter((cidr) => isIP(cidr.split('/', 1)[0] ?? '') !== 0);
     if (valid.length > 0 && !this.#podRanges.has(node)) this.#podRanges.set(node, new SourceRanges(valid.join()));
     return this.#podRanges.get(node)?.includes(address) === true;

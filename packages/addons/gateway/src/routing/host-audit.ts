@@ -20,12 +20,11 @@ export class HostAudit {
   }
 
   /** What is known so far of the ways in which a backend leaves its namespace. */
-  problemsOf({ hosts = [], tolerated }: Backend): readonly string[] {
-    const ofHosts = hosts.flatMap((host) => {
+  problemsOf({ hosts = [] }: Backend): readonly string[] {
+    return hosts.flatMap((host) => {
       const problem = this.#problemOf(host);
       return problem === undefined ? [] : `${host.subject} ${problem}`;
     });
-    return tolerated === undefined ? ofHosts : [tolerated, ...ofHosts];
   }
 
   /** Checks each host again when it is next reported, and drops the others. */

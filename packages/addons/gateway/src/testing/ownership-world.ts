@@ -22,8 +22,6 @@ const secretOf = (key: string) => {
 
 /** A cluster's objects, and a gateway that follows them. */
 export class World {
-  isEnforced = true;
-  needsConsent = false;
   readonly hostnames: { records: HostnameRecords } = { records: new Map() };
   readonly deletedNamespaces = new Set<string>();
   /** The keys of the Ingresses whose events would be checked again. */
@@ -148,12 +146,7 @@ export class World {
       }) as unknown as GatewayObjects;
 
     const { hostnames, records: ages } = this;
-    this.#ownership = new Ownership({
-      ages,
-      hostnames,
-      isEnforced: () => this.isEnforced,
-      needsConsent: () => this.needsConsent,
-    });
+    this.#ownership = new Ownership({ ages, hostnames });
 
     let taken = new Map<string, Persisted<Ingress>>();
     const take = () => {

@@ -14,13 +14,9 @@ export function resolveBackends(
   const nodes = () => accessWatches.watchNodes();
   const isolation = new BackendIsolation({
     cluster: new ClusterAddresses({ services, slices, nodes, shared, changed: () => events.emit('nodesListed') }),
-    isEnforced: () => !cluster.trustsNamespaces(),
     isExempt: settings.allowsClusterBackends,
   });
-  const addresses = new BackendAddresses({
-    isLenient: () => settings.keepsLegacy('legacy.flotilla.local/local-backends'),
-    isolation,
-  });
+  const addresses = new BackendAddresses({ isolation });
   const backends = new Backends({ services, slices, addresses, isolation, clusterDomain });
   const audit = new HostAudit(addresses, () => events.emit('backendsRechecked'));
   const recheck = () => {

@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { hostname } from 'node:os';
-import { gatewaySettings, gatewaySharing, type Persisted, rejectedVersionSuffix, resourceTypes } from '@flotilla/api';
+import { gatewaySettings, type Persisted, rejectedVersionSuffix, resourceTypes } from '@flotilla/api';
 import { afterLeavingService, InformerFactory } from '@flotilla/client';
 import { EventRecorder } from '@flotilla/controller-kit';
 import { connectWithCheckpoints } from '@flotilla/controller-kit/daemon';
@@ -83,9 +83,8 @@ export async function watchCluster(options: Options, context: DaemonContext) {
   events.on('sharedServiceChanged', () => {
     if (looksUpClients()) accessWatches.watchNodes();
   });
-  const trustsNamespaces = () => settings.keepsLegacy(gatewaySharing.legacyAnnotation);
   const watches = { ingresses, classes, secrets, services, slices, settings, shared, gatewayKinds, accessWatches };
-  return { ...watches, client, factory, optional, events, recorder, looksUpClients, trustsNamespaces, clock, log, signal };
+  return { ...watches, client, factory, optional, events, recorder, looksUpClients, clock, log, signal };
 }
 
 export function onAnyChange(listener: (object: Persisted) => void) {

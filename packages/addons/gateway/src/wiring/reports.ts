@@ -108,7 +108,6 @@ function createIngressReporter({ cluster, backends, audit, routes, servers }: Re
         clientAuth && accessWatches.hasSynced(clientAuth.secret) && servers.clientCertificates.trustOf(clientAuth),
       ].filter((problem) => typeof problem === 'string'),
     crossingsOf: (backend) => audit.problemsOf(backend),
-    trustsNamespaces: cluster.trustsNamespaces,
     addresses: shared.addresses,
     ports: shared.ports,
   });

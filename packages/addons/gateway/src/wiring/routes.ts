@@ -23,7 +23,7 @@ export interface Routes {
 
 /** Keeps the routing tables, the certificates and the owners of hostnames up to date. */
 export function compileRoutes(cluster: Cluster, publishAddresses: readonly string[]): Routes {
-  const { ingresses, classes, secrets, services, settings, shared, gatewayKinds, events, client, clock, log, signal } = cluster;
+  const { ingresses, classes, secrets, services, shared, gatewayKinds, events, client, clock, log, signal } = cluster;
   const changed = () => void events.emit('routeInputChanged');
   const untyped = new UntypedSecrets(cluster.optional, (key) => events.emit('namedSecretChanged', key));
   const certificates = new Certificates(
@@ -32,12 +32,7 @@ export function compileRoutes(cluster: Cluster, publishAddresses: readonly strin
   );
   const ages = new StoredAges({ client, factory: cluster.optional, changed, clock, log, signal });
   const hostnames = new StoredHostnames(cluster.optional, changed);
-  const ownership = new Ownership({
-    ages,
-    hostnames,
-    isEnforced: () => !settings.keepsLegacy('legacy.flotilla.local/unowned-hostnames'),
-    needsConsent: () => !cluster.trustsNamespaces(),
-  });
+  const ownership = new Ownership({ ages, hostnames });
   const configuration = new Configuration({
     ingresses: new PendingChanges(ingresses, changed),
     classes,
@@ -74,7 +69,7 @@ export function compileRoutes(cluster: Cluster, publishAddresses: readonly strin
     configuration.invalidatePlan();
     reload.request();
   };
-  events.on('routeInputChanged', reload.request).on('settingsChanged', reload.request);
+  events.on('routeInputChanged', reload.request);
   events.on('planInputChanged', replan).on('sharedServiceChanged', replan);
   classes.addHandler(onAnyChange(reload.request));
   secrets.addHandler(onAnyChange(replan));

@@ -2,6 +2,10 @@
 export const gatewaySettings = {
   namespace: 'kube-system',
   name: 'flotilla-gateway',
+  /** The key that says which nodes serve sites on their IPv6 addresses: `true`, `false` or `auto`. */
+  ipv6Key: 'ipv6',
+  /** On a Node: with `auto`, `true` serves sites on its global IPv6 addresses although its IPv4 address is private. */
+  ipv6Label: 'flotilla.local/gateway-ipv6',
   /** The reason of the event with which a gateway rejects a key. */
   rejectedReason: 'SettingRejected',
 } as const;

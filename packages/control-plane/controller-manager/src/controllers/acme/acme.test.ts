@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
-import { acmeAnnotations, acmeNames, type Event, gatewaySharing, kinds, resourceTypes, type Secret } from '@flotilla/api';
+import { acmeAnnotations, acmeNames, type Event, kinds, resourceTypes, type Secret } from '@flotilla/api';
 import { FakeCluster } from '@flotilla/client/testing';
 import { TestAuthority } from '@flotilla/process/testing';
 import 'tldts'; // The controller imports it lazily, and virtual time would not wait for that.
@@ -212,16 +212,6 @@ test("a namespace gets half of a shared domain's supply, also across a restart, 
   cluster.storage.delete(kinds.secrets, 'team', secrets('team')[0]!.metadata.name!, {});
   await settle();
   assert.deepEqual(orders.slice(3).sort(), ['0.preview.example.co.uk', 'api.example.co.uk', 'other.co.uk']);
-});
-
-test('a cluster that keeps trusted namespaces places such orders, with a warning', async (t) => {
-  const { cluster, ingress, orders, settle, events } = setUp(t, { ...settings, certificatesPerDomain: '1' });
-  const annotations = { [gatewaySharing.legacyAnnotation]: 'true' };
-  cluster.storage.create(kinds.namespaces, '', { metadata: { name: 'kube-system', annotations } });
-  for (const name of ['a', 'b']) ingress('team', name, [`${name}.example.com`]);
-  await settle();
-  assert.equal(orders.length, 2);
-  assert.match(events('team').join('\n'), /NeedsTrustedNamespaces: .*example\.com may get 1 new/);
 });
 
 test('a certificate from before the ledger is replaced although its domain has no supply left', async (t) => {

@@ -1,6 +1,5 @@
-import { gatewaySharing, type Persisted, type Secret } from '@flotilla/api';
+import type { Persisted, Secret } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
-import type { EventRecorder } from '@flotilla/controller-kit';
 import { hourlyRefusal, isRenewal, type PlacedOrder, supplyRefusal } from './budget.js';
 import { Ledger } from './ledger.js';
 import { certificatesPerDomain } from './limits.js';
@@ -14,9 +13,6 @@ interface OrderBudgetDeps {
   readonly secrets: { list(): readonly Persisted<Secret>[] };
   /** The hostnames that objects outside a namespace name. */
   hostsOutside(namespace: string): readonly string[];
-  /** Whether the cluster keeps trusted namespaces, where only the CA enforces its limits. */
-  trustsNamespaces(): boolean;
-  readonly recorder: Pick<EventRecorder, 'warning'>;
   readonly signal: AbortSignal;
 }
 
@@ -35,7 +31,7 @@ export class OrderBudget {
    * @throws AcmeError if a budget is spent
    */
   async spend(request: CertificateRequest, settings: AcmeSettings, isDue: boolean): Promise<() => Promise<void>> {
-    const { client, hostsOutside, trustsNamespaces, recorder, signal } = this.#deps;
+    const { client, hostsOutside, signal } = this.#deps;
     const { getDomain } = await import('tldts'); // imported lazily: the Public Suffix List is large
     // Let's Encrypt uses the list's private section too, so each user of a dynamic DNS service has a supply.
     const domainOf = (host: string) => getDomain(host.replace(/^\*\./, ''), { allowPrivateDomains: true }) ?? host;
@@ -54,15 +50,8 @@ export class OrderBudget {
         isDue,
       });
 
-      if (refusal !== undefined && !trustsNamespaces()) throw refusal;
+      if (refusal !== undefined) throw refusal;
       if (hourly !== undefined) throw hourly;
-      const { legacyReason, legacyAnnotation } = gatewaySharing;
-      if (refusal !== undefined)
-        recorder.warning(
-          request.source,
-          legacyReason,
-          `this order is placed only while the cluster keeps ${legacyAnnotation}: ${refusal.message}`,
-        );
       return [...placed, order];
     });
 

@@ -1,12 +1,4 @@
-import {
-  acmeNames,
-  type ConfigMap,
-  equalJson,
-  gatewaySharing,
-  type KubernetesObject,
-  type ResourceType,
-  resourceTypes,
-} from '@flotilla/api';
+import { acmeNames, type ConfigMap, equalJson, type KubernetesObject, type ResourceType, resourceTypes } from '@flotilla/api';
 import { sleepUnlessAborted, Wakeup } from '@flotilla/base';
 import type { Informer } from '@flotilla/client';
 import {
@@ -45,12 +37,11 @@ export async function runAcme(
 
   const { secrets, records, claimTimes } = caches;
   const recorder = context.recorder('acme-controller');
-  const trustsNamespaces = () => caches.keepsLegacy(gatewaySharing.legacyAnnotation);
   const hostsOutside = (namespace: string) =>
     hostUses(caches.routingObjects())
       .filter(({ source }) => source.metadata.namespace !== namespace)
       .flatMap(({ claims }) => claims.map(({ host }) => host));
-  const budget = new OrderBudget({ client, secrets, hostsOutside, trustsNamespaces, recorder, signal });
+  const budget = new OrderBudget({ client, secrets, hostsOutside, signal });
   const windows = new RenewalWindows({ fetch: renewalInfo, clock, log, signal });
   const issuer = new Issuer({ client, order, budget, windows, signal });
   const untyped = new UntypedCertificates(client);
@@ -65,8 +56,7 @@ export async function runAcme(
     times = current;
 
     const ages = caches.gatewayClaims.list()[0]?.data;
-    const isLegacy = trustsNamespaces() || caches.keepsLegacy('legacy.flotilla.local/unowned-hostnames');
-    const owners = new HostnameOwners(isLegacy ? undefined : parseHostnameRecords(caches.hostnames.list()[0]?.data));
+    const owners = new HostnameOwners(parseHostnameRecords(caches.hostnames.list()[0]?.data));
     owners.update(
       [],
       uses.flatMap(({ claims }) => claims.map((claim) => withClaimTime(withRecordedAge(claim, ages), current))),
@@ -145,7 +135,6 @@ function watchObjects({ informers, served }: ControllerContext, onChange: () => 
     claimTimes: configMap(acmeNames.claimTimes),
     gatewayClaims: configMap(claimsConfigMap.name),
     hostnames: configMap(hostnamesConfigMap.name),
-    keepsLegacy: (annotation: string) => namespaces.get(acmeNames.namespace)?.metadata.annotations?.[annotation] === 'true',
     hasSynced: () => [...builtIn, ...installedKinds().map((kind) => custom.get(kind))].every((informer) => informer?.hasSynced),
     routingObjects: () => ({
       ingresses: ingresses.list(),
