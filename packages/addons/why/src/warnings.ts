@@ -20,6 +20,7 @@ import { redundancyWarnings } from './infrastructure/store.js';
 import { quotaWarnings } from './infrastructure/store-capacity.js';
 import { isFirstAttempt } from './kinds/certificate.js';
 import { backupAgeDaysMax, warnAboveFraction } from './limits.js';
+import { removedSwitchWarnings } from './removed-switches.js';
 import { listText } from './text.js';
 import { trustWarnings } from './trusted-namespaces.js';
 import { conditionOf, type Disk, secondsSince, type View } from './view.js';
@@ -49,6 +50,7 @@ export function clusterWarnings(view: View): readonly Warning[] {
     ...acmeWarnings(view),
     ...gatewaySettingsWarnings(view),
     ...trustWarnings(view),
+    ...removedSwitchWarnings(view),
     ...operationWarnings(view),
     ...settingsWarnings(view),
     ...unsignedConfigWarnings(view),

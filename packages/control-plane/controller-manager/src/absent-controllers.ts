@@ -11,7 +11,7 @@ export const absentByReason: Readonly<Record<string, readonly string[]>> = {
     'cloud-node-lifecycle-controller',
     'cloud-node-lifecycle',
   ],
-  'the API server does its work': ['validatingadmissionpolicy-status-controller'],
+  'the API server does its work': ['validatingadmissionpolicy-status-controller', 'proxy-identity-migration-controller'],
   'it is not implemented': [
     ...['legacy-serviceaccount-token-cleaner-controller', 'legacy-service-account-token-cleaner', 'selinux-warning-controller'],
     ...['storageversion-garbage-collector-controller', 'storage-version-gc', 'storage-version-migrator-controller'],

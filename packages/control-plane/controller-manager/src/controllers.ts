@@ -6,7 +6,6 @@ import { tokenCleanerController } from './controllers/bootstrap-tokens/cleaner.j
 import { bootstrapSignerController } from './controllers/bootstrap-tokens/signer.js';
 import { certificateApprovingController } from './controllers/certificates/approving.js';
 import { certificateCleanerController } from './controllers/certificates/cleaner.js';
-import { proxyMigrationController } from './controllers/certificates/proxy-migration.js';
 import { certificateSigningController } from './controllers/certificates/signing.js';
 import { clusterRoleAggregationController } from './controllers/clusterrole-aggregation/index.js';
 import { cronJobController } from './controllers/cronjob/index.js';
@@ -91,7 +90,6 @@ export const controllers: readonly Controller[] = [
   certificateApprovingController,
   certificateSigningController,
   certificateCleanerController,
-  proxyMigrationController,
   bootstrapSignerController,
   tokenCleanerController,
   acmeController,

@@ -52,6 +52,7 @@ export {
   volumeFrameHeaderBytes,
   volumeFrames,
 } from './conventions/backup-protocol.js';
+export { confineUsersLabel, hasKubernetesTiming, timingSetting } from './conventions/cluster-settings.js';
 export {
   type DiskRoom,
   type DiskSpace,
@@ -133,6 +134,7 @@ export {
   type VolumeMove,
 } from './conventions/operations.js';
 export { networkPods, proxyIdentity } from './conventions/proxy-identity.js';
+export { removedSwitches, switchReplacement } from './conventions/removed-switches.js';
 export { rootCaConfigMapName } from './conventions/root-ca.js';
 export { currentCertificateAnnotation, reservedNameReason } from './conventions/serving-request.js';
 export { type SettingsReport, settingsAnnotations, settingsReportOf } from './conventions/settings.js';

@@ -28,7 +28,7 @@ export interface Audit {
  */
 export function openAudit(
   flags: AuditFlags,
-  { clock, random, log, egress, metrics }: Omit<AuditTools, 'lost'> & { readonly metrics: Metrics },
+  { clock, random, log, egress, metrics, logsKeptUntilMs }: Omit<AuditTools, 'lost'> & { readonly metrics: Metrics },
 ): Audit | undefined {
   // An empty value leaves a flag unset, as in Kubernetes.
   const auditPolicyFile = flags.auditPolicyFile || undefined;
@@ -47,6 +47,7 @@ export function openAudit(
     random,
     log,
     egress,
+    logsKeptUntilMs,
     lost(plugin, count, error) {
       counted.errors.inc({ plugin }, count);
       log.error({ err: error, plugin, count }, 'error in audit plugin');

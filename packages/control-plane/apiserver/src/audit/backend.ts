@@ -117,6 +117,8 @@ export interface AuditTools {
   readonly random: Random;
   readonly log: Logger;
   readonly egress?: Egress | undefined;
+  /** The default limits spare the logs with events from before this time, when the cluster had no such limits. */
+  readonly logsKeptUntilMs?: (() => number | undefined) | undefined;
   /** Reports events that an audit plugin dropped. `count` is 0 for an error that lost no event. */
   lost(plugin: 'buffered' | 'log' | 'truncate' | 'webhook', count: number, error: unknown): void;
 }

@@ -9,12 +9,16 @@ import type { AuditTools } from './backend.js';
 import { type AuditFlags, addAuditFlags } from './flags.js';
 import { openLogBackend } from './log-backend.js';
 
-for (const [args, kept] of [
+for (const [args, kept, upgradedDaysAgo] of [
   [[], 100],
   [['--audit-log-maxbackup=0'], 111],
   [['--audit-log-maxbackup=0', '--audit-log-maxage=0'], 112],
+  [[], 112, 0],
+  [[], 112, 100],
+  [[], 106, 106.5],
+  [['--audit-log-maxbackup=3'], 3, 0],
 ] as const) {
-  test(`a server with [${args}] keeps ${kept} of 112 rotated audit logs`, async (t) => {
+  test(`a server with [${args}]${upgradedDaysAgo === undefined ? '' : `, without limits until ${upgradedDaysAgo} days ago,`} keeps ${kept} of 112 rotated audit logs`, async (t) => {
     const directory = mkdtempSync(join(tmpdir(), 'flotilla-audit-'));
     t.after(() => rmSync(directory, { recursive: true }));
     for (const days of [400, ...Array.from({ length: 110 }, (_, i) => i + 1)]) {
@@ -26,7 +30,9 @@ for (const [args, kept] of [
     const command = new Command();
     addAuditFlags(command);
     const flags = command.parse([...args, '--audit-log-maxsize=1'], { from: 'user' }).opts<AuditFlags>();
-    const tools: Partial<AuditTools> = { clock: systemClock, lost: assert.ifError };
+    const midnightMs = Math.floor(systemClock.wallMs() / 86_400_000) * 86_400_000;
+    const logsKeptUntilMs = () => (upgradedDaysAgo === undefined ? undefined : midnightMs - upgradedDaysAgo * 86_400_000);
+    const tools: Partial<AuditTools> = { clock: systemClock, lost: assert.ifError, logsKeptUntilMs };
     const backend = openLogBackend(path, flags, tools as AuditTools);
     await backend.process(['event']);
     await backend.close();

@@ -8,7 +8,7 @@ import { LogFile } from './log-file.js';
 const dayMs = 24 * 3_600_000;
 
 /** Opens the log backend that the `--audit-log-*` flags configure. */
-export function openLogBackend(path: string, flags: AuditFlags, { clock, lost }: AuditTools): AuditBackend {
+export function openLogBackend(path: string, flags: AuditFlags, { clock, lost, logsKeptUntilMs }: AuditTools): AuditBackend {
   const encode = flags.auditLogFormat === 'legacy' ? legacyLine : (event: AuditEvent) => jsonText(event);
   if (path === '-') {
     process.stdout.on('error', () => {}); // Ignore the stream's 'error' event, because each write reports its own failure.
@@ -36,7 +36,7 @@ export function openLogBackend(path: string, flags: AuditFlags, { clock, lost }:
       compress: flags.auditLogCompress,
       bytesMax: flags.auditLogMaxsize * 1024 * 1024,
       ...retention({ days: 0, files: 0 }),
-      retentionAfterRotation: retention(auditRetentionByDefault),
+      retentionAfterRotation: () => ({ ...retention(auditRetentionByDefault), keptUntilMs: logsKeptUntilMs?.() }),
     },
     (error, lines) => lost('log', lines, error),
   );

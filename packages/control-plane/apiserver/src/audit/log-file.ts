@@ -30,8 +30,8 @@ export interface LogFileOptions {
   readonly backupsMax: number;
   /** How long to keep rotated files; 0 means no limit. */
   readonly ageMaxMs: number;
-  /** Replaces those limits after a rotation, so that a mere restart deletes nothing by default. */
-  readonly retentionAfterRotation?: Retention;
+  /** Additional limits that apply only after a rotation, so that a mere restart deletes nothing by default. */
+  retentionAfterRotation?(): Retention;
   /** Whether rotated files are compressed with gzip. */
   readonly compress: boolean;
   readonly clock: Clock;
@@ -39,7 +39,10 @@ export interface LogFileOptions {
 
 const clockSkewMs = 5 * 60_000;
 
-type Retention = Pick<LogFileOptions, 'backupsMax' | 'ageMaxMs'>;
+interface Retention extends Pick<LogFileOptions, 'backupsMax' | 'ageMaxMs'> {
+  /** Files with lines from before this time are neither counted nor deleted. */
+  readonly keptUntilMs?: number | undefined;
+}
 
 /**
  * A log file that is rotated by size, to names such as `audit-2026-11-26T07-10-48.123.log`. The
@@ -135,8 +138,9 @@ export class LogFile {
 
   #cleanUpBackups({ isStart = false } = {}): void {
     try {
-      const { retentionAfterRotation = this.#options } = this.#options;
-      this.#removeOld(isStart ? this.#options : retentionAfterRotation, isStart);
+      this.#removeOld(this.#options, isStart);
+      const additional = isStart ? undefined : this.#options.retentionAfterRotation?.();
+      if (additional !== undefined) this.#removeOld(additional);
     } catch (error) {
       this.#onError(error, 0);
     }
@@ -175,7 +179,7 @@ export class LogFile {
   }
 
   /** @param isStart the clock may not be set yet, so files that seem long overdue stay until the next rotation */
-  #removeOld({ backupsMax, ageMaxMs }: Retention, isStart = false): void {
+  #removeOld({ backupsMax, ageMaxMs, keptUntilMs }: Retention, isStart = false): void {
     const { path, clock } = this.#options;
     const backups = readdirSync(dirname(path))
       .map((name) => ({ name, timeMs: backupTimeMs(path, name) }))
@@ -183,9 +187,14 @@ export class LogFile {
       // Files that a wrong clock has dated in the future must not displace the one that was just rotated.
       .filter(({ timeMs }) => timeMs <= clock.wallMs() + clockSkewMs)
       .sort((a, b) => b.timeMs - a.timeMs);
+    // The first file that was rotated after that time was begun before it.
+    const isKept = (timeMs: number) =>
+      keptUntilMs !== undefined && !backups.some((earlier) => earlier.timeMs > keptUntilMs && earlier.timeMs < timeMs);
+
     // A file that is being compressed exists under two names, and counts once.
     const rotations = new Set<number>();
     for (const { name, timeMs } of backups) {
+      if (isKept(timeMs)) break;
       rotations.add(timeMs);
       const tooMany = backupsMax > 0 && rotations.size > backupsMax;
       const isOverdue = ageMaxMs > 0 && timeMs < clock.wallMs() - ageMaxMs;

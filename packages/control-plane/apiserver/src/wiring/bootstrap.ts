@@ -4,21 +4,23 @@ import { ensureDefaults } from '../bootstrap/ensure.js';
 import { writeAtStartup } from '../bootstrap/write-at-startup.js';
 import { ensureFlowConfig } from '../flow-control/ensure-flow-config.js';
 import { followFlowConfig } from '../flow-control/follow-config.js';
+import { migrate } from '../migrations/migrate.js';
 import { refuseForeignData } from '../storage/foreign-data.js';
 import { waitForStore } from '../store-connection.js';
 import type { Api } from './api.js';
 import type { Inputs } from './inputs.js';
 
 /**
- * Does what must precede readiness: reaches the store, creates the default objects and fills the caches.
+ * Does what must precede readiness: reaches the store, migrates its data, creates the default objects and fills the caches.
  * @throws ConfigError; the signal's reason
  */
 export async function bootstrap(inputs: Inputs, api: Api): Promise<void> {
-  const { flags, context, connection, store, authentication, tls } = inputs;
+  const { flags, context, connection, store, authentication, tls, admissionConfig } = inputs;
   const { registry, catalogue, authorization, customResources, aggregation, flowControl, background } = api;
   const { random, signal } = context;
   await waitForStore(store, flags.etcdServers, context);
   await refuseForeignData(connection.store, flags.etcdPrefix);
+  inputs.late.migration = await migrate(store, flags.etcdPrefix, { ...context, podSecurity: admissionConfig.PodSecurity });
 
   await writeAtStartup(
     'the default namespaces, priority classes and roles',

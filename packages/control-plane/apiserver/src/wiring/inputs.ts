@@ -11,6 +11,7 @@ import { servedDefinitions } from '../crd/served-definitions.js';
 import { KubeletClient } from '../kubelet-client/kubelet-client.js';
 import { servingTls } from '../listener/serving-certificate.js';
 import { measuredStore } from '../metrics/store-metrics.js';
+import type { MigrationRecord } from '../migrations/record.js';
 import type { ApiServerOptions } from '../server.js';
 import { encryptAtRest } from '../storage/encryption/encrypt-at-rest.js';
 import { retryingEssentialWrites } from '../storage/essential-writes.js';
@@ -35,6 +36,8 @@ export interface Embedding {
 interface LateBindings {
   /** Set by `createApi`. */
   aggregation?: Aggregation;
+  /** Set by `bootstrap`. */
+  migration?: MigrationRecord;
 }
 
 export type Inputs = Awaited<ReturnType<typeof openInputs>>;

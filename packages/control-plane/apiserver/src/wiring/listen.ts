@@ -13,9 +13,11 @@ import type { Inputs } from './inputs.js';
 
 /** Binds the port and serves requests. */
 export function listen(inputs: Inputs, api: Api): ReturnType<typeof startApiServer> {
-  const { flags, context, embedding, tls, store, runtimeConfig, authentication, egress, tracer } = inputs;
+  const { flags, context, embedding, tls, store, runtimeConfig, authentication, egress, tracer, late } = inputs;
   const { registry, served, customResources, aggregation, flowControl } = api;
   const { clock, random, log, metrics } = context;
+  // Until the store has been read, every audit log may be from before an upgrade.
+  const logsKeptUntilMs = () => (late.migration === undefined ? Number.POSITIVE_INFINITY : late.migration.auditLogsKeptUntilMs);
   const flagValues = { ...context.flagValues, ...derivedFlagValues(flags, api.advertiseAddress) };
   return startApiServer({
     address: flags.bindAddress,
@@ -35,7 +37,7 @@ export function listen(inputs: Inputs, api: Api): ReturnType<typeof startApiServ
     frontProxy: authentication.frontProxy,
     issuerDocuments: authentication.issuerDocuments,
     handlers: handlersOf(inputs, api),
-    audit: openAudit(flags, { ...context, egress }),
+    audit: openAudit(flags, { ...context, egress, logsKeptUntilMs }),
     tracer,
     flowControl,
     storeCheckMs: { health: flags.etcdHealthcheckTimeout, readiness: flags.etcdReadycheckTimeout },

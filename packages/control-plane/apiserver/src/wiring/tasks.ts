@@ -10,6 +10,7 @@ import { verifyCachesPeriodically } from '../bootstrap/verify-caches.js';
 import { firstServiceIp, nodePortRange } from '../config.js';
 import { keepFlowConfig } from '../flow-control/ensure-flow-config.js';
 import { leaveTimeoutMs } from '../limits.js';
+import { finishMigration } from '../migrations/finish.js';
 import type { startApiServer } from '../server.js';
 import { keepCheckingRanges } from '../services/out-of-range.js';
 import type { Api } from './api.js';
@@ -46,6 +47,7 @@ export async function runTasks(inputs: Inputs, { background }: Api, service: Kub
   // Shutdown does not wait for these, whose requests may hang while the store is down.
   void keepIdentityLease({ ...background, signal }, embedding.hostname ?? hostname());
   void new ServiceIpAddresses({ ...background, signal }).start();
+  void finishMigration(store, flags.etcdPrefix, context);
   void verifyCachesPeriodically({ ...background, signal });
   await Promise.all(tasks);
 }

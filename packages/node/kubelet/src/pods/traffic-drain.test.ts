@@ -7,7 +7,7 @@ import { eventOf, isReady, nodeName, requestDeletion } from '../testing/node-obj
 import { scripted, spec, virtualNode } from '../testing/virtual-node.js';
 
 const labels = { app: 'web' };
-const kubernetesTiming = { 'legacy.flotilla.local/kubernetes-timing': 'true' };
+const kubernetesTiming = { 'flotilla.local/timing': 'kubernetes' };
 const unavailable = { code: 500, reason: 'InternalError' };
 const probe = (command: string) => ({ exec: { command: [command] }, periodSeconds: 1, failureThreshold: 1 });
 

@@ -1,7 +1,14 @@
-import { hasReason, isReady, matchesLabelSelector, type Pod, resourceTypes, type Service } from '@flotilla/api';
+import {
+  hasKubernetesTiming,
+  hasReason,
+  isReady,
+  matchesLabelSelector,
+  type Pod,
+  resourceTypes,
+  type Service,
+} from '@flotilla/api';
 import { type Cancel, type Clock, type Logger, sleepUnlessAborted, withDeadline } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
-import { keepsLegacy } from '@flotilla/controller-kit';
 import type { StopDeadline } from '@flotilla/runtimes';
 import { trafficDrain } from '../limits.js';
 import type { EventSink } from '../pod-model/event-sink.js';
@@ -116,7 +123,7 @@ export class TrafficDrain {
 /** Whether the cluster lets pods wait for their traffic to stop. */
 export async function readDrainSetting(client: ApiClient, signal: AbortSignal): Promise<boolean> {
   try {
-    return !keepsLegacy(await client.resource(resourceTypes.namespaces).get('kube-system', { signal }), 'kubernetes-timing');
+    return !hasKubernetesTiming(await client.resource(resourceTypes.namespaces).get('kube-system', { signal }));
   } catch (error) {
     // The API servers of Kubernetes and of Flotilla 0.6 do not let a node read the Namespace.
     if (hasReason(error, 'Forbidden', 'NotFound')) return false;

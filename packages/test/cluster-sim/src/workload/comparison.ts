@@ -19,7 +19,7 @@ export const inOrderOfNodes = {
 
 /** Sends a request under both timings, so that both runs draw the same random numbers for it. */
 export async function chooseTiming(admin: ApiClient, hasKubernetesTiming: boolean): Promise<void> {
-  const annotations = { 'legacy.flotilla.local/kubernetes-timing': 'true' };
+  const annotations = { 'flotilla.local/timing': 'kubernetes' };
   const patch = { metadata: hasKubernetesTiming ? { annotations } : {} };
   await admin.resource(resourceTypes.namespaces).patch('kube-system', patch, { type: 'merge' });
 }

@@ -19,6 +19,7 @@ import { certificateRequester } from './certificates/requester.js';
 import { certificateSignedRequest } from './certificates/signed-request.js';
 import { certificateSigning } from './certificates/signing.js';
 import { certificateSubjectRestriction } from './certificates/subject-restriction.js';
+import { clusterSettings } from './cluster-settings/index.js';
 import { defaultIngressClass } from './default-ingress-class/index.js';
 import { defaultStorageClass } from './default-storage-class/index.js';
 import { defaultTolerationSeconds } from './default-toleration-seconds/index.js';
@@ -212,6 +213,7 @@ export function admissionPlugins(options: PluginOptions): readonly AdmissionPlug
     namespaceBoundary(options.authorizer, options.admissionConfig?.PodSecurity),
     ...privileged,
     unsupportedFeatures(),
+    clusterSettings(),
     ...chosen.filter(isQuota),
   ];
 }

@@ -1,5 +1,6 @@
 import {
   equalJson,
+  hasKubernetesTiming,
   isReady,
   type Lease,
   lostConditionOf,
@@ -9,7 +10,7 @@ import {
   resourceTypes,
 } from '@flotilla/api';
 import { byNodeName, keyOf, nodeNameIndex } from '@flotilla/client';
-import { keepsLegacy, only } from '@flotilla/controller-kit';
+import { only } from '@flotilla/controller-kit';
 import { connectTcp } from '@flotilla/system';
 import type { Controller } from '../../controller.js';
 import { LeaseRenewals } from '../../shared/lease-renewals.js';
@@ -83,7 +84,7 @@ export const nodeLifecycleController: Controller = {
       if (settings.waitsForNodes || eviction.rate <= 0) return false;
       if (settings.disabledControllers?.has('taint-eviction-controller')) return false;
       const kubeSystem = namespaces.get('kube-system');
-      return kubeSystem !== undefined && !keepsLegacy(kubeSystem, 'kubernetes-timing');
+      return kubeSystem !== undefined && !hasKubernetesTiming(kubeSystem);
     };
     const nodeClient = client.resource(resourceTypes.nodes);
     const deps = {

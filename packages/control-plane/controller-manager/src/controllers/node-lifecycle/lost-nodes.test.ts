@@ -154,7 +154,7 @@ const doubts: Readonly<Record<string, (site: Site) => unknown>> = {
   },
   "the cluster has Kubernetes' timing"({ cluster: { storage } }) {
     const { metadata } = storage.get(kinds.namespaces, '', 'kube-system');
-    const annotations = { 'legacy.flotilla.local/kubernetes-timing': 'true' };
+    const annotations = { 'flotilla.local/timing': 'kubernetes' };
     storage.update(kinds.namespaces, '', 'kube-system', { metadata: { ...metadata, annotations } }, false);
   },
 };

@@ -1,12 +1,12 @@
 import { type Persisted, type PersistentVolume, type PersistentVolumeClaim, type Pod, resourceTypes } from '@flotilla/api';
 import { keyOf } from '@flotilla/client';
-import { combineRunnables, keepsLegacy, only } from '@flotilla/controller-kit';
+import { combineRunnables, only } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { byClaim, claimIndex } from '../../shared/pods/claim-index.js';
 import { referencedClaim } from '../../shared/referenced-claim.js';
 import { registerVolumeMetrics } from './metrics.js';
 import { type BinderDeps, reconcileClaim, reconcileVolume, requestProvisioning } from './reconcile.js';
-import { isRecyclable, startRecycler } from './recycler.js';
+import { startRecycler } from './recycler.js';
 
 const name = 'persistentvolume-binder-controller';
 const volumeNameIndex = 'volumeName';
@@ -22,7 +22,6 @@ export const persistentVolumeBinderController: Controller = {
     const volumes = informers.informer(resourceTypes.persistentVolumes);
     const classes = informers.informer(resourceTypes.storageClasses);
     const pods = informers.informer(resourceTypes.pods);
-    const namespaces = informers.informer(resourceTypes.namespaces);
     registerVolumeMetrics(metrics, volumes, claims);
     claims.addIndex(volumeNameIndex, ({ spec }) => [spec.volumeName ?? '']);
     pods.addIndex(claimIndex, byClaim);
@@ -49,7 +48,6 @@ export const persistentVolumeBinderController: Controller = {
       recorder: recorder('persistentvolume-controller'),
       defaultings: metrics.counter('retroactive_storageclass_total', 'Attempts to give a claim the default class.'),
       defaultingErrors: metrics.counter('retroactive_storageclass_errors_total', 'Failures to give a claim the default class.'),
-      mayRecycle: (volume) => isRecyclable(volume) && !keepsLegacy(namespaces.get('kube-system'), 'no-volume-recycling'),
       assumed: new WeakMap(),
       enqueueProvisioning: (key) => provisioning.queue.add(key),
     };

@@ -20,12 +20,11 @@ export interface VolumePlan {
 export function planVolume(
   volume: Persisted<PersistentVolume>,
   claim: Persisted<PersistentVolumeClaim> | undefined,
-  mayRecycle = false,
 ): VolumePlan | undefined {
   const { name, annotations = {} } = volume.metadata;
   const { claimRef, persistentVolumeReclaimPolicy } = volume.spec ?? {};
   if ((claimRef?.uid ?? '') === '') return { phase: 'Available' };
-  if (claim === undefined) return release(volume, mayRecycle && persistentVolumeReclaimPolicy === 'Recycle');
+  if (claim === undefined) return release(volume, isRecyclable(volume) && persistentVolumeReclaimPolicy === 'Recycle');
   const { volumeName = '' } = claim.spec;
   if (volumeName === name) return { phase: 'Bound' };
   if (volumeName === '') return undefined;
@@ -33,6 +32,11 @@ export function planVolume(
   const isProvisioned = annotations[volumeAnnotations.provisionedBy] !== undefined;
   if (isProvisioned && persistentVolumeReclaimPolicy === 'Delete') return release(volume);
   return { phase: 'Available', unbind: annotations[volumeAnnotations.boundByController] === undefined ? 'uid' : 'claim' };
+}
+
+/** Without node affinity, the recycler of a hostPath volume could erase that path on the wrong node. */
+export function isRecyclable({ spec }: PersistentVolume): boolean {
+  return spec?.nfs !== undefined || (spec?.hostPath !== undefined && spec.nodeAffinity?.required !== undefined);
 }
 
 function release(volume: Persisted<PersistentVolume>, isRecycled = false): VolumePlan {

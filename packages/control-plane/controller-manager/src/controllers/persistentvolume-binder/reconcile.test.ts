@@ -43,7 +43,6 @@ function setUp(t: TestContext, ...objects: Persisted[]) {
     assumed: new WeakMap(),
     defaultings: { inc() {} } as never,
     defaultingErrors: { inc() {} } as never,
-    mayRecycle: ({ spec }) => spec?.nfs !== undefined,
     enqueueProvisioning: (key: string) => provisioning.push(key),
   };
   return {

@@ -41,7 +41,6 @@ export interface BinderDeps {
   readonly assumed: WeakMap<Volume, Volume>;
   readonly defaultings: Counter;
   readonly defaultingErrors: Counter;
-  mayRecycle(volume: Volume): boolean;
   enqueueProvisioning(key: string): void;
 }
 
@@ -245,7 +244,7 @@ export async function reconcileVolume(key: string, deps: BinderDeps, signal: Abo
   const isUncached = claim !== undefined && claims.get(keyOf(claim))?.metadata.uid !== claim.metadata.uid;
   const result = isUncached ? { requeueAfterMs: uncachedClaimMs } : done;
 
-  const plan = planVolume(volume, claim, deps.mayRecycle(volume));
+  const plan = planVolume(volume, claim);
   if (plan === undefined) {
     if (claim !== undefined) reportModeMismatch(volume, claim, recorder);
     return result;

@@ -5,7 +5,7 @@ import { controllerReference, volumeAnnotations } from '@flotilla/controller-kit
 import { byClaim, claimIndex } from '../../shared/pods/claim-index.js';
 import { manualCaches, reconcilerOf } from '../../testing/manual-caches.js';
 import { makeObject, makePod, terminating } from '../../testing/objects.js';
-import { isRecyclable, startRecycler } from './recycler.js';
+import { startRecycler } from './recycler.js';
 
 type Phase = Required<PodStatus>['phase'];
 
@@ -48,7 +48,6 @@ function setUp(t: TestContext, ...objects: Persisted[]) {
     volumes: api.cache(kinds.persistentVolumes),
     claims: api.cache(kinds.persistentVolumeClaims),
     recorder: api.recorder,
-    mayRecycle: isRecyclable,
   };
   const reconcile = reconcilerOf(api, (context) => startRecycler('recycler', context, deps as never));
   return { ...api, run: () => reconcile('share') };

@@ -12,10 +12,9 @@ const nfs = { server: 'files.test', path: '/share' };
 const podName = 'recycler-for-share';
 
 /** Binds a volume with the policy Recycle, and deletes its claim. */
-async function release(t: TestContext, source: object = { nfs }, annotations: object = {}) {
+async function release(t: TestContext, source: object = { nfs }) {
   const api = await scenario(t, persistentVolumeBinderController);
   const [accessModes, size] = [['ReadWriteOnce'], { storage: '1Gi' }];
-  await api.create(kinds.namespaces, 'kube-system', {}, { annotations });
   const spec = { ...source, accessModes, capacity: size, persistentVolumeReclaimPolicy: 'Recycle' };
   await api.create(kinds.persistentVolumes, 'share', { spec });
   const useOnce = async () => {
@@ -75,11 +74,4 @@ test('a hostPath volume is recycled on its node', async (t) => {
 
 test('a hostPath volume without node affinity keeps its data', async (t) => {
   assert.deepEqual((await release(t, { hostPath: { path: '/srv/share' } })).state(), ['Failed', 0]);
-});
-
-test('an upgraded cluster does not recycle, and its failed volumes keep their data after it opts in', async (t) => {
-  const { state, patch } = await release(t, { nfs }, { 'legacy.flotilla.local/no-volume-recycling': 'true' });
-  await patch(kinds.namespaces, 'kube-system', { metadata: { annotations: null } });
-  await patch(kinds.persistentVolumes, 'share', { metadata: { labels: { synced: 'again' } } });
-  assert.deepEqual(state(), ['Failed', 0]);
 });

@@ -7,6 +7,7 @@ import { namePrefix } from '../../shared/name-prefix.js';
 import { unlessNotFound } from '../../shared/not-found.js';
 import { claimIndex } from '../../shared/pods/claim-index.js';
 import { referencedClaim } from '../../shared/referenced-claim.js';
+import { isRecyclable } from './plan-volume.js';
 import { type BinderDeps, unbindVolume } from './reconcile.js';
 
 type Volume = Persisted<PersistentVolume>;
@@ -18,11 +19,6 @@ const image = 'registry.k8s.io/build-image/debian-base:bookworm-v1.0.6';
 const claimAnnotation = 'flotilla.local/recycled-claim';
 const retryMs = 60_000;
 
-/** Without node affinity, the recycler of a hostPath volume could erase that path on the wrong node. */
-export function isRecyclable({ spec }: PersistentVolume): boolean {
-  return spec?.nfs !== undefined || (spec?.hostPath !== undefined && spec.nodeAffinity?.required !== undefined);
-}
-
 /** Erases released volumes with the reclaim policy Recycle in a pod, and makes them available again. */
 export function startRecycler(name: string, { informers, clock, newController }: ControllerContext, deps: BinderDeps): Runnable {
   const { volumes, claims, recorder } = deps;
@@ -32,7 +28,7 @@ export function startRecycler(name: string, { informers, clock, newController }:
     volume.status?.phase === 'Released' &&
     volume.metadata.deletionTimestamp === undefined &&
     Boolean(volume.spec.claimRef?.uid) &&
-    deps.mayRecycle(volume);
+    isRecyclable(volume);
   // The phase is still Released for a moment after a user gives the volume to another claim.
   const isInUse = (volume: Volume) =>
     referencedClaim(volume).some((key) => {

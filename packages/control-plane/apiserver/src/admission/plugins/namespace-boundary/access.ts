@@ -1,5 +1,5 @@
 /** The two kinds of user from whom the boundary cannot protect other namespaces. */
-import { podSecurityPolicyOf, type ResourceNames, resourceTypes } from '@flotilla/api';
+import { confineUsersLabel, podSecurityPolicyOf, type ResourceNames, resourceTypes } from '@flotilla/api';
 import type { Authorizer } from '../../../auth/authorizers/authorizer.js';
 import { confinedOperators, legacyAnnotation, legacyNamespace } from '../../../legacy-behaviors.js';
 import type { AdmissionReads, AdmissionRequest } from '../../admission.js';
@@ -24,7 +24,10 @@ export async function isClusterWide(request: AdmissionRequest, authorizer: Autho
   return isPermitted({ ...resourceOf(definition), verb, subresource, name }, user, authorizer);
 }
 
-/** Whether the user may run a pod in the request's namespace that takes over any node, and with it the pods of every namespace. */
+/**
+ * Whether the user may run a pod in the request's namespace that takes over any node, and with it the pods of every namespace.
+ * The label says that something else than Pod Security, such as a policy engine, forbids those pods.
+ */
 export async function mayRunPrivilegedPods(
   request: AdmissionRequest,
   reads: AdmissionReads,
@@ -33,10 +36,10 @@ export async function mayRunPrivilegedPods(
 ): Promise<boolean> {
   const name = request.definition.storagePath === 'namespaces' ? request.name : request.namespace;
   if (!(await mayRunPods(request, name, authorizer))) return false;
-  if (podSecurity?.exemptNamespaces.includes(name)) return true;
   // An administrator sets the level and then grants a role. The caches may have the role before the level, so read the store.
   const namespace = await reads.live(resourceTypes.namespaces, '', name);
-  if (namespace === undefined) return false;
+  if (namespace === undefined || namespace.metadata.labels?.[confineUsersLabel] === 'true') return false;
+  if (podSecurity?.exemptNamespaces.includes(name)) return true;
   return podSecurityPolicyOf(namespace.metadata.labels, podSecurity?.defaults).policy.enforce.level === 'privileged';
 }
 

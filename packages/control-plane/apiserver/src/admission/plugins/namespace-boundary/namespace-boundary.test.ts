@@ -371,4 +371,17 @@ describe('in a namespace that allows privileged pods', () => {
     await setLevel('baseline');
     assert.match((await send(user, pinning)).json.message, refusal);
   });
+
+  test('a label confines the users of a namespace without a level, and they cannot remove it', async () => {
+    const label = (value: string | null): Write => [
+      'PATCH',
+      core,
+      { metadata: { labels: { 'flotilla.local/confine-users': value } } },
+    ];
+    await setLevel('privileged');
+    await store(label('true'));
+    for (const write of [pinning, label(null)]) assert.match((await send(owner, write)).json.message, refusal);
+    await store(label(null));
+    await accepted(owner, pinning);
+  });
 });

@@ -1,0 +1,18 @@
+import { removedSwitches, resourceTypes, switchReplacement } from '@flotilla/api';
+import type { View } from './view.js';
+import type { Warning } from './warnings.js';
+
+/** Names each legacy switch that was set after the upgrade. During the upgrade, nodes of 0.9 still read the switches. */
+export function removedSwitchWarnings(view: View): readonly Warning[] {
+  const annotations = view.get(resourceTypes.namespaces, undefined, 'kube-system')?.metadata.annotations ?? {};
+  if (removedSwitches.noteAnnotation in annotations) return [];
+
+  return Object.keys(annotations)
+    .filter((annotation) => annotation.startsWith(removedSwitches.prefix))
+    .map((annotation) => ({
+      reason: 'RemovedSwitch',
+      subject: annotation,
+      cause: `The annotation ${annotation} of the Namespace kube-system has no effect since Flotilla 0.10`,
+      fix: `${switchReplacement(annotation)} Remove the annotation with "kubectl annotate namespace kube-system ${annotation}-".`,
+    }));
+}

@@ -1,0 +1,106 @@
+import { isControlPlane, type KubernetesObject, type Node, removedSwitches } from '@flotilla/api';
+import { type KeyValueStore, prefixEnd } from '@flotilla/store-client';
+import { Keys, keyBytes, keyText } from '../storage/keys.js';
+import { keepGatewayHosts } from './gateways.js';
+import type { Migration, MigrationContext } from './migration.js';
+import { revokeGatewaySecrets, revokeProxyPermissions } from './permissions.js';
+import { type MigrationRecord, readProgress, readsSwitches } from './record.js';
+import { carryOverGatewayIpv6, carryOverTiming } from './settings.js';
+import { Overtaken } from './stored-objects.js';
+import { type SwitchName, switchNames } from './switch-names.js';
+import { enforceBaselineForUsers, keepUsersConfined } from './tenants.js';
+import { retainVolumes } from './volumes.js';
+
+const migrations: readonly Migration[] = [
+  retainVolumes,
+  enforceBaselineForUsers,
+  keepUsersConfined,
+  carryOverTiming,
+  carryOverGatewayIpv6,
+  keepGatewayHosts,
+  revokeGatewaySecrets,
+  revokeProxyPermissions,
+];
+
+/** The value of a switch's key that was missing. The switch has no annotation, and counts as on in a repeated run too. */
+const undecidedValue = 'undecided';
+
+type Tools = Pick<MigrationContext, 'podSecurity' | 'clock' | 'random' | 'log'>;
+
+/**
+ * Replaces the legacy switches of a cluster from 0.9 or earlier with ordinary state. Call it before the default objects
+ * are created and before requests are authorized, so that no controller acts on what is not migrated yet.
+ */
+export async function migrate(store: KeyValueStore, prefix: string, tools: Tools): Promise<MigrationRecord> {
+  for (;;) {
+    try {
+      return await attempt(store, prefix, tools);
+    } catch (error) {
+      if (!(error instanceof Overtaken)) throw error;
+    }
+  }
+}
+
+async function attempt(store: KeyValueStore, prefix: string, tools: Tools): Promise<MigrationRecord> {
+  const { record: former, kubeSystem, objects, save } = await readProgress(store, prefix);
+  if (former?.isFinished) return former;
+
+  // Release 0.9 turns a switch on if its key is missing, so every cluster gets all keys.
+  const keyPrefix = new Keys(prefix).resource('legacybehaviors');
+  const decide = (name: SwitchName, value: string) => ({ put: { key: keyBytes(keyPrefix + name), value: keyBytes(value) } });
+  if (kubeSystem === undefined) {
+    const record = { switches: [], isFinished: true };
+    await save(
+      record,
+      switchNames.map((name) => decide(name, 'new')),
+    );
+    return record;
+  }
+
+  const nodes = await objects.list<Node>('minions');
+  if (former !== undefined && !mayHaveChanged(nodes)) return former;
+
+  const undecided = await undecidedSwitches(store, keyPrefix);
+  const switches = switchNames.filter((name) => undecided.includes(name) || isAnnotated(kubeSystem, name));
+  const wasOn = (name: SwitchName) => switches.includes(name);
+  const isNews = (name: SwitchName) => former?.switches.includes(name) !== wasOn(name);
+  for (const migration of migrations) await migration({ ...tools, objects, nodes, wasOn, isNews });
+
+  const auditLogsKeptUntilMs = wasOn('unlimited-audit-logs') ? latestTimeMs(tools, nodes) : former?.auditLogsKeptUntilMs;
+  const record = { switches, isFinished: !nodes.some(readsSwitches), auditLogsKeptUntilMs };
+  await save(
+    record,
+    undecided.map((name) => decide(name, undecidedValue)),
+  );
+  tools.log.info({ switches }, 'migrated the cluster from an earlier release');
+  return record;
+}
+
+/**
+ * Whether an API server of 0.9 may have served since the last run: before its own upgrade, or after that was rolled back.
+ * Its Node still reports that release when the new API server starts.
+ */
+function mayHaveChanged(nodes: readonly Node[]): boolean {
+  const isRestored = nodes.length === 0;
+  return isRestored || nodes.some((node) => isControlPlane(node) && readsSwitches(node));
+}
+
+/** The switches that were introduced after the last release that ran the cluster. */
+async function undecidedSwitches(store: KeyValueStore, keyPrefix: string): Promise<readonly SwitchName[]> {
+  const key = keyBytes(keyPrefix);
+  const { kvs } = await store.range({ key, rangeEnd: prefixEnd(key) });
+  const decided = new Set(kvs.filter(({ value }) => keyText(value) !== undecidedValue).map((kv) => keyText(kv.key)));
+  return switchNames.filter((name) => !decided.has(keyPrefix + name));
+}
+
+function isAnnotated({ metadata }: KubernetesObject, name: SwitchName): boolean {
+  return metadata.annotations?.[removedSwitches.prefix + name] === 'true';
+}
+
+/** The present, also on a machine whose clock is not set yet. */
+function latestTimeMs({ clock }: Tools, nodes: readonly Node[]): number {
+  const heartbeats = nodes
+    .flatMap(({ status }) => status?.conditions ?? [])
+    .map(({ lastHeartbeatTime }) => Date.parse(lastHeartbeatTime ?? '') || 0);
+  return heartbeats.reduce((latest, timeMs) => Math.max(latest, timeMs), clock.wallMs());
+}
