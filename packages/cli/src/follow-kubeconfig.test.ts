@@ -57,6 +57,29 @@ test('a command reaches the cluster of KUBECONFIG, and a flag overrides that', (
   assert.match(flotilla(['delete', 'cm', 'a', '--name', 'mistyped'], environment).stderr, /there is no cluster "mistyped"/);
 });
 
+test('a --state-dir without a cluster is an error, whatever KUBECONFIG selects', () => {
+  mkdirSync(join(home, 'empty'));
+  for (const directory of ['empty', 'missing'].map((name) => join(home, name))) {
+    const { status, stderr } = flotilla(['delete', 'cm', 'a', '--state-dir', directory], { KUBECONFIG: other.kubeconfig });
+    assert.equal(status, 1);
+    assert.match(stderr, /no cluster in .*correct or omit --state-dir/);
+  }
+});
+
+test('without a flag or a local cluster, KUBECONFIG decides', () => {
+  const environment = { FLOTILLA_STATE_DIR: join(home, 'missing'), KUBECONFIG: write('foreign', JSON.stringify(foreign)) };
+  assert.match(flotilla(['delete', 'cm', 'a'], environment).stderr, /production\.example/);
+});
+
+test("with the --state-dir of a node, KUBECONFIG must select that node's cluster", () => {
+  const node = copyOf(own, 'node');
+  node.save({ cluster: clusterAt(1), specs: [], host: 'node-1' });
+  const errorWith = ({ kubeconfig }: StateDir) =>
+    flotilla(['delete', 'cm', 'a', '--state-dir', node.root], { KUBECONFIG: kubeconfig }).stderr;
+  assert.match(errorWith(other), /KUBECONFIG does not select the cluster in/);
+  assert.match(errorWith(own), /127\.0\.0\.1:1\b/);
+});
+
 test('down --wipe deletes neither cluster while the variables disagree', () => {
   assert.match(flotilla(['down', '--wipe'], { KUBECONFIG: other.kubeconfig }).stderr, /choose one with --state-dir/);
   assert.deepEqual(

@@ -96,6 +96,20 @@ export function followKubeconfigFlag(path: string, stateDir: string, isChosen: b
   return { notice: `Warning: --kubeconfig selects another cluster than the one in ${stateDir}, and takes precedence` };
 }
 
+/**
+ * A node has no administrator's kubeconfig, so commands there use that of `KUBECONFIG`.
+ * @param stateDir the directory that a flag has chosen
+ * @throws ConfigError if that kubeconfig would lead to another cluster
+ */
+export function refuseOtherCluster(paths: string, stateDir: string): void {
+  const own = knownCluster(stateDir);
+  if (own !== undefined && hasAdminKubeconfig(own.saved)) return;
+
+  const { current } = readContexts(paths);
+  if (own !== undefined && current !== undefined && clusterOf(current, [own]) !== undefined) return;
+  throw new ConfigError(`KUBECONFIG does not select the cluster in ${stateDir}; pass that cluster's kubeconfig in --kubeconfig`);
+}
+
 function isLocalFlotilla({ server, ca }: KubeContext): boolean {
   return /^https:\/\/(localhost|127(\.\d+){3}|\[::1\])(:\d+)?\/?$/.test(server) && isFlotillaCa(ca);
 }

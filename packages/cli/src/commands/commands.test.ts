@@ -81,6 +81,7 @@ for (const [line, warning] of [
 ] as const)
   test(`${line} warns of the flag that has no effect`, () => {
     const [executable, ...args] = flotillaCommand;
-    const { stderr } = spawnSync(executable, [...args, ...line.split(' '), '--state-dir=/no/such'], { encoding: 'utf8' });
+    const env = { ...process.env, FLOTILLA_STATE_DIR: '/no/such' };
+    const { stderr } = spawnSync(executable, [...args, ...line.split(' ')], { env, encoding: 'utf8' });
     assert.match(stderr, warning);
   });

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { defaultStateDir, StateDir, shellQuote } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import type { Command } from 'commander';
-import { isClusterName, namedStateDir } from '../cluster-name.js';
+import { namedStateDir } from '../cluster-name.js';
 import type { ClusterUse, Followed } from '../follow-kubeconfig.js';
 import type { KubeconfigFlags } from './kubeconfig-flag.js';
 
@@ -18,12 +18,9 @@ interface GivenFlags {
   readonly stateDir?: string;
   readonly name?: string;
   readonly kubeconfig?: string;
-  readonly tag?: string;
   readonly local?: boolean;
   readonly imageDir?: string;
 }
-
-type Selected = Partial<KubeconfigFlags> & { readonly unselectedName?: string };
 
 export function pathOf(command: Command): string {
   return command.parent?.parent ? `${command.parent.name()} ${command.name()}` : command.name();
@@ -44,17 +41,13 @@ export function addSelectionFlags(command: Command): void {
  * @returns the options to override, and `selection` for `withSelectedCluster`
  * @throws ConfigError
  */
-export async function selectCluster(command: Command): Promise<Selected> {
+export async function selectCluster(command: Command): Promise<Partial<KubeconfigFlags>> {
   const path = pathOf(command);
   const options = command.opts<GivenFlags>();
   if (options.stateDir === undefined) return {};
 
   const isDirGiven = command.getOptionValueSource('stateDir') === 'cli';
-  const givenName = options.name;
-  // In "image load", --name may also be the name of the image.
-  const isImageName = path === 'image load' && givenName !== undefined && options.tag === undefined && !hasCluster(givenName);
-  const name = isImageName ? undefined : givenName;
-
+  const { name } = options;
   const dirOfName = name === undefined ? undefined : namedStateDir(name);
   const stateDir = isDirGiven || dirOfName === undefined ? options.stateDir : dirOfName;
   if (name !== undefined) checkName(name, new StateDir(stateDir), path);
@@ -70,11 +63,7 @@ export async function selectCluster(command: Command): Promise<Selected> {
   else if (followedDir !== stateDir) selection = ` --state-dir ${shellQuote(followedDir)}`;
   else if (name !== undefined) selection = ` --name ${name}`;
 
-  return { stateDir, ...followed, selection, ...(isImageName && { unselectedName: givenName }) };
-}
-
-function hasCluster(name: string): boolean {
-  return isClusterName(name) && existsSync(namedStateDir(name));
+  return { stateDir, ...followed, selection };
 }
 
 function checkName(name: string, state: StateDir, path: string): void {
@@ -95,18 +84,26 @@ async function follow(command: Command, stateDir: string, isChosen: boolean): Pr
   const paths = process.env['KUBECONFIG'];
   if ([...ofHost, ...creating, 'clusters'].includes(path) || imageDir !== undefined) return {};
 
+  const usesApi = local !== true && command.options.some(({ long }) => long === '--kubeconfig');
+  if (isChosen && usesApi) requireCluster(new StateDir(stateDir));
+
   // Imported lazily, because most runs read no kubeconfig here.
   const load = () => import('../follow-kubeconfig.js');
   if (kubeconfig !== undefined) return (await load()).followKubeconfigFlag(kubeconfig, stateDir, isChosen);
   if (!paths) return {};
-
-  const usesApi = local !== true && command.options.some(({ long }) => long === '--kubeconfig');
   if (isChosen) {
-    const isMissing = usesApi && !existsSync(stateDir);
-    return isMissing ? { notice: `Warning: there is no cluster in ${stateDir}; using KUBECONFIG` } : {};
+    if (usesApi) (await load()).refuseOtherCluster(paths, stateDir);
+    return {};
   }
 
   let use: ClusterUse = usesApi ? 'api' : 'state';
   if (destructive.includes(path)) use = 'destructive';
   return (await load()).followKubeconfig(paths, stateDir, use);
+}
+
+/** A mistyped directory must not leave the choice to `KUBECONFIG`, which may name production. */
+function requireCluster(state: StateDir): void {
+  if (state.load() !== undefined) return;
+  const create = `flotilla up --state-dir ${shellQuote(state.root)}`;
+  throw new ConfigError(`no cluster in ${state.root}; create one with "${create}", or correct or omit --state-dir`);
 }

@@ -23,7 +23,8 @@ test('images are pulled, listed and removed by the command line', requires(progr
   const name = `${registry.host}/app`;
   const flotilla = (subcommand: string, ...args: readonly string[]) => {
     const [executable, ...leading] = flotillaCommand;
-    const { status, stdout, stderr } = spawnSync(executable, [...leading, 'image', subcommand, '--state-dir', dir, ...args], {
+    const { status, stdout, stderr } = spawnSync(executable, [...leading, 'image', subcommand, ...args], {
+      env: { ...process.env, FLOTILLA_STATE_DIR: dir },
       encoding: 'utf8',
     });
     // A non-root user without subordinate IDs gets this warning, and a slow machine prints [wait] lines.

@@ -11,8 +11,6 @@ import { type ImageAction, type ImageFlags, runImageAction } from './run-image-a
 /** The flags of the actions that can also run on all nodes. */
 type NodeFlags = ImageFlags & KubeconfigFlags & { readonly local?: boolean; readonly allNodes?: boolean };
 
-type LoadFlags = NodeFlags & { readonly unselectedName?: string };
-
 /** Runs an action on this machine's image store. */
 function runHere(action: ImageAction, positional: readonly string[], options: ImageFlags): Promise<number> {
   if (!needsUserNamespace()) return runImageAction(action, positional, options);
@@ -46,17 +44,14 @@ function imageCommand<Flags extends ImageFlags>(
   });
 }
 
-async function load([file = '']: readonly string[], options: LoadFlags): Promise<number> {
+async function load([file = '']: readonly string[], options: NodeFlags): Promise<number> {
   if (file === '-' && isatty(0))
     throw new ConfigError(
       'standard input is a terminal; pipe an archive into this command, and pass -T to "docker compose exec"',
     );
-  // `--name` named the image in earlier releases, and still does unless there is such a cluster.
-  const formerTag = options.unselectedName;
-  const tag = options.tag ?? formerTag;
-  const source = { argument: file, tag, mayBeCluster: formerTag !== undefined && !/[:/.]/.test(formerTag) };
+  const source = { argument: file, tag: options.tag };
   const exitCode = isLocal(options) ? undefined : await (await import('./load-on-nodes.js')).loadOnNodes(source, options);
-  return exitCode ?? runHere('load', [file], { ...options, tag });
+  return exitCode ?? runHere('load', [file], options);
 }
 
 async function remove(names: readonly string[], options: NodeFlags): Promise<number> {

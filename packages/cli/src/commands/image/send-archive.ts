@@ -1,7 +1,6 @@
 import { existsSync, mkdtempSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ConfigError } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { ArchiveBlobs, extractArchive, openArchive, parseReference } from '@flotilla/images';
 import { withTemporary } from '@flotilla/system';
@@ -15,8 +14,6 @@ export interface ArchiveSource {
   readonly argument: string;
   /** For an image that the archive does not name. */
   readonly tag: string | undefined;
-  /** True if `tag` came from `--name`, and so may be a mistyped cluster. */
-  readonly mayBeCluster: boolean;
 }
 
 /** Loads the images into each store of the plan. A kubelet without the catalog gets the whole archive. */
@@ -30,7 +27,7 @@ export async function sendArchive(client: ApiClient, plan: UploadPlan, source: A
   const send = async (folder: string) => {
     const archive = new ArchiveBlobs(folder);
     const found = await archive.images();
-    if (tag !== undefined && found.every(({ names }) => names.length > 0)) rejectUnusedTag(source);
+    if (tag !== undefined && found.every(({ names }) => names.length > 0)) warnOfUnusedTag(source);
 
     const loadedAt = new Date(client.clock.wallMs()).toISOString();
     const named = found.map(({ names, ...image }) => {
@@ -57,8 +54,7 @@ export async function sendArchive(client: ApiClient, plan: UploadPlan, source: A
   });
 }
 
-function rejectUnusedTag({ tag, mayBeCluster }: ArchiveSource): void {
-  if (mayBeCluster) throw new ConfigError(`--name: there is no cluster "${tag}"; "flotilla clusters" lists them`);
+function warnOfUnusedTag({ tag }: ArchiveSource): void {
   console.error(`Warning: the name ${tag} is not used, because the archive names its images`);
 }
 
