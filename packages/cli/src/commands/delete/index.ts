@@ -5,9 +5,11 @@ import { ConfigError, durationFlag, integerFlag } from '@flotilla/process';
 import { Option } from 'commander';
 import { displayName } from '../../resources.js';
 import { defineCommand } from '../command.js';
+import { confirm } from '../confirm.js';
 import { Failures } from '../failures.js';
 import { addDryRunFlag, type DryRunFlag, printWarning } from '../manifest-flags.js';
 import { addObjectFlags, type ObjectFlags, type Selection, selectObjects } from '../select-objects.js';
+import { erasedClaims } from './erased-claims.js';
 import { type Deleted, waitUntilGone } from './wait-until-gone.js';
 
 const policies = { background: 'Background', foreground: 'Foreground', orphan: 'Orphan' } as const;
@@ -18,6 +20,7 @@ type Flags = ObjectFlags &
     readonly cascade: keyof typeof policies;
     readonly gracePeriod?: number;
     readonly force?: boolean;
+    readonly yes?: boolean;
     readonly wait: boolean;
     readonly timeout: number;
   };
@@ -33,6 +36,7 @@ export const deleteCommand = defineCommand<Flags>({
       .addOption(new Option('--all', 'delete all objects of the kinds').conflicts(['selector', 'fieldSelector', 'filename']))
       .addOption(cascade.choices(Object.keys(policies)).default('background'))
       .option('--force', 'remove a pod from the API at once, although it may still run')
+      .option('--yes', "in a terminal, do not ask before --filename erases a claim's data")
       .option('--no-wait', 'do not wait until the objects are gone');
     integerFlag(command, 'grace-period', "seconds that a pod has to stop (default: the pod's own)", undefined, { min: -1 });
     durationFlag(command, 'timeout', 'how long to wait; 0s is without limit', '0s');
@@ -45,6 +49,7 @@ export const deleteCommand = defineCommand<Flags>({
       const failures = new Failures();
       const selections = await selectObjects(client, args, flags, failures);
       checkSelections(selections, flags);
+      await confirmErasure(client, selections, flags);
       if (flags.force) printWarning('--force does not wait until a pod has stopped; it may keep running');
       if (flags.namespace && selections.some(({ type }) => !type.namespaced))
         printWarning('deleting cluster-scoped objects, to which --namespace does not apply');
@@ -83,6 +88,18 @@ function checkSelections(selections: readonly Selection[], { all, selector, fiel
   if (all && !isCollection) throw new ConfigError('specify either names or --all, not both');
   if (isCollection && !all && !selector && !fieldSelector)
     throw new ConfigError('specify names, a selector or --all; nothing was deleted');
+}
+
+/** A directory of manifests easily includes a claim or a namespace that its user did not think of. */
+async function confirmErasure(client: ApiClient, selections: readonly Selection[], flags: Flags): Promise<void> {
+  if (flags.filename === undefined || flags.yes || flags.dryRun === 'server') return;
+  if (!process.stdin.isTTY) return;
+
+  const claims = await erasedClaims(client, selections, flags.cascade !== 'orphan');
+  if (claims.length === 0) return;
+  const consequence = `This erases the data of these claims: ${claims.join(', ')}`;
+  if (!(await confirm(`${consequence}. Continue?`, consequence)))
+    throw new ConfigError('nothing was deleted; to keep the data, delete only the other objects, by their files or names');
 }
 
 async function* deleteSelection(

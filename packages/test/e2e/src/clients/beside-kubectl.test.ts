@@ -3,9 +3,10 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { eventually, fileRequires, releaseRun, requires } from '@flotilla/testing';
+import { eventually, fileRequires, program, releaseRun, requires } from '@flotilla/testing';
 import { assertAlike, runTool, type Tool } from '../harness/beside-kubectl.js';
-import type { TestCluster } from '../harness/cluster.js';
+import { flotilla, type TestCluster } from '../harness/cluster.js';
+import { run } from '../harness/command.js';
 import { recentKubectl } from '../harness/requirements.js';
 import { sharedCluster, useSharedCluster } from '../harness/shared-cluster.js';
 import { toolsImage } from '../harness/tools-image.js';
@@ -222,6 +223,38 @@ describe('delete does what kubectl does', () => {
     await start();
     assert.equal((await type('flotilla', 'delete job work --cascade=orphan')).code, 0);
     assert.equal(await kubectl('get pods -l app=work -o jsonpath={.items[*].kind}{..ownerReferences}'), 'Pod');
+  });
+
+  test("in a terminal, -f asks before it erases a claim's data, and only then", requires(program('script')), async () => {
+    const storage = { accessModes: ['ReadWriteOnce'], storageClassName: '' };
+    const volume = object('v1', 'PersistentVolume', namespace, {
+      spec: {
+        ...storage,
+        capacity: { storage: '1Mi' },
+        hostPath: { path: '/tmp/unused' },
+        persistentVolumeReclaimPolicy: 'Delete',
+      },
+    });
+    const claim = object('v1', 'PersistentVolumeClaim', 'orders', {
+      spec: { ...storage, resources: { requests: { storage: '1Mi' } }, volumeName: namespace },
+    });
+    writeFileSync(join(folder(), 'volume.yaml'), volume);
+    writeFileSync(join(folder(), 'shop.yaml'), documents(map('shop'), claim));
+    await kubectl('apply -f volume.yaml -f shop.yaml -f app');
+    const inTerminal = (file: string, stdin: string) =>
+      run('script', ['-qec', `${flotilla} delete -n ${namespace} -f ${file} --state-dir ${cluster.stateDir}`, '/dev/null'], {
+        cwd: folder(),
+        stdin,
+      });
+
+    assert.doesNotMatch((await inTerminal('app', '')).stdout, /Continue/);
+    const declined = await inTerminal('shop.yaml', 'n\n');
+    assert.match(declined.stdout, /erases the data of these claims: beside-kubectl\/orders.*nothing was deleted/s);
+    assert.equal(declined.code, 1);
+    await kubectl('get configmap/shop pvc/orders');
+
+    assert.match((await inTerminal('shop.yaml', 'y\n')).stdout, /persistentvolumeclaim "orders" deleted/);
+    await kubectl('delete -f volume.yaml --ignore-not-found --wait=false');
   });
 
   test('waits until the object is gone, and names the finalizer that holds it', async () => {
