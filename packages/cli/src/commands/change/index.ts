@@ -27,17 +27,16 @@ import { wireguard } from './wireguard.js';
 
 const print = (line: string) => console.log(line);
 
-type EndpointFlags = OperationFlags & { readonly virtualIp?: string };
+type EndpointFlags = OperationFlags & { readonly virtualIp?: string | false };
 
 const endpoint = defineCommand<EndpointFlags>({
   name: 'endpoint',
   arguments: '[host:port]',
   description: "On a control plane, change the cluster's API endpoint; on a node that has lost the API, say where it is",
   options: (command) =>
-    void addOperationFlags(command).option(
-      '--virtual-ip <address>',
-      'a free address that fails over between the control planes; also the default endpoint',
-    ),
+    void addOperationFlags(command)
+      .option('--virtual-ip <address>', 'a free address that fails over between the control planes; also the default endpoint')
+      .option('--no-virtual-ip', "remove the cluster's virtual IP"),
   async run([text], { stateDir, filename, virtualIp, dryRun }) {
     if (filename === undefined) {
       await interruptible((signal) => changeEndpoint(new StateDir(stateDir), text, virtualIp, { print, dryRun, signal }));
@@ -46,7 +45,7 @@ const endpoint = defineCommand<EndpointFlags>({
 
     const args = ['change', 'endpoint'];
     if (text !== undefined) args.push(text);
-    args.push(...forwardedFlags({ 'virtual-ip': virtualIp, 'dry-run': dryRun }));
+    args.push(...forwardedFlags({ 'virtual-ip': virtualIp, 'no-virtual-ip': virtualIp === false, 'dry-run': dryRun }));
     await connectOverSsh(filename, print, (cluster) => runOnControlPlane(cluster, args));
     return 0;
   },

@@ -65,9 +65,12 @@ describe('operations complete although they are killed at each step', { timeout:
     await site.soon('cp2', 'eval "$(flotilla env)"; etcdctl member list | grep -c "0.3[12]:2380"', /^2$/m);
   });
 
-  test('the endpoint becomes a DNS name, over SSH, and the virtual IP is released', async () => {
+  test('the endpoint becomes a DNS name, over SSH, and the virtual IP is released only on request', async () => {
     for (const name of ['cp1', 'cp2', 'n1']) await addDnsRecord(name);
     await site.fromWorkstation(`${manual('change endpoint api.example.com')} -f cluster.yaml`);
+    await site.soon('n1', 'curl -sk https://10.77.0.100:6443/readyz', /^ok/);
+
+    await site.fromWorkstation(`${manual('change endpoint api.example.com')} --no-virtual-ip -f cluster.yaml`);
     for (const name of ['cp1', 'cp2']) assert.doesNotMatch(await site.sh(name, 'ip address'), /10\.77\.0\.100/);
     assert.match(await site.sh('cp1', 'kubectl cluster-info'), /api\.example\.com/);
   });

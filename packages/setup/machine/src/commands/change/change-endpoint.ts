@@ -1,10 +1,9 @@
 import { isIPv4 } from 'node:net';
 import { isReady, type Node, resourceTypes } from '@flotilla/api';
-import { cert, certificateNames, type Machine, type StateDir, splitEndpoint } from '@flotilla/cluster';
+import { type ClusterSettings, cert, certificateNames, type Machine, type StateDir, splitEndpoint } from '@flotilla/cluster';
 import {
   adoptedRevision,
   type EndpointFacts,
-  type EndpointRequest,
   internalAddress,
   isControlPlane,
   planEndpoint,
@@ -29,32 +28,37 @@ import { locateEndpoint } from '../shared/locate-endpoint.js';
 import { observeRollout, publisher, rollout } from '../shared/rollout.js';
 import { runOperation } from '../shared/run-operation.js';
 
-/** On a control plane, changes the cluster's endpoint. On a node that has missed a change, says where the API is now. */
+/**
+ * On a control plane, changes the cluster's endpoint. On a node that has missed a change, says where the API is now.
+ * @param virtualIp false removes the cluster's virtual IP, and undefined keeps it
+ */
 export function changeEndpoint(
   state: StateDir,
   text: string | undefined,
-  virtualIp: string | undefined,
+  virtualIp: string | false | undefined,
   options: RunOptions,
 ): Promise<void> {
-  const given = text ?? virtualIp;
+  const given = text ?? (virtualIp || undefined);
   if (given === undefined) throw new ConfigError('give the new endpoint as HOST[:PORT], or --virtual-ip');
-  if (virtualIp !== undefined && !isIPv4(virtualIp)) throw new ConfigError(`--virtual-ip: "${virtualIp}" is not an IPv4 address`);
+  if (typeof virtualIp === 'string' && !isIPv4(virtualIp))
+    throw new ConfigError(`--virtual-ip: "${virtualIp}" is not an IPv4 address`);
 
   const machine = loadMachine(state);
   const endpoint = checkEndpoint(given, 'endpoint', machine.bindPort);
-  if (machine.controlPlane) return runOperation(state, ofCluster(state, machine, { endpoint, virtualIp }), options);
+  if (machine.controlPlane) return runOperation(state, ofCluster(state, machine, endpoint, virtualIp), options);
   if (virtualIp !== undefined)
-    throw new ConfigError('--virtual-ip changes the whole cluster; run this command on a control plane');
+    throw new ConfigError('the virtual IP belongs to the whole cluster; run this command on a control plane');
   return runOperation(state, ofNode(state, machine, endpoint), options);
 }
 
-function ofCluster(state: StateDir, machine: Machine, request: EndpointRequest): Operation {
-  const { endpoint, virtualIp } = request;
+function ofCluster(state: StateDir, machine: Machine, endpoint: string, wantedIp: string | false | undefined): Operation {
   const { host } = splitEndpoint(endpoint);
+  const virtualIpAfter = (current: ClusterSettings) => (wantedIp === false ? undefined : (wantedIp ?? current.virtualIp));
 
   async function observe(): Promise<EndpointFacts> {
     const facts = await observeRollout(state);
     const current = facts.settings;
+    const virtualIp = virtualIpAfter(current);
     if (current.controlPlaneEndpoint === endpoint && current.virtualIp === virtualIp)
       return { ...facts, problem: await identityProblem(endpoint, isIPv4(host) ? '' : host, cert(state, certificateNames.ca)) };
 
@@ -62,7 +66,7 @@ function ofCluster(state: StateDir, machine: Machine, request: EndpointRequest):
     checkPool(next, '');
     const { addresses, server } = await locateEndpoint(next, new HostsEntryKeeper(state, machine));
     if (virtualIp === undefined && addresses.includes(current.virtualIp ?? ''))
-      throw new ConfigError(`${endpoint} leads to the virtual IP, which would be removed; add --virtual-ip ${current.virtualIp}`);
+      throw new ConfigError(`${endpoint} leads to the virtual IP, which would be removed; omit --no-virtual-ip`);
     if (virtualIp !== undefined && virtualIp !== current.virtualIp) await checkVirtualIp(virtualIp, facts.nodes);
     // A virtual IP cannot respond before the change.
     const leadsToVirtualIp = addresses.includes(virtualIp ?? '');
@@ -73,12 +77,18 @@ function ofCluster(state: StateDir, machine: Machine, request: EndpointRequest):
   return {
     ...rollout,
     name: 'endpoint',
-    command: `flotilla change endpoint ${endpoint}${virtualIp === undefined ? '' : ` --virtual-ip ${virtualIp}`}`,
+    command: `flotilla change endpoint ${endpoint}${virtualIpFlag(wantedIp)}`,
     async next() {
-      const plan = planEndpointChange(request, await observe(), publisher(state));
+      const facts = await observe();
+      const plan = planEndpointChange({ endpoint, virtualIp: virtualIpAfter(facts.settings) }, facts, publisher(state));
       return plan.kind === 'steps' ? { ...plan, warnings: [...(plan.warnings ?? []), ...localNameWarnings(host)] } : plan;
     },
   };
+}
+
+function virtualIpFlag(virtualIp: string | false | undefined): string {
+  if (virtualIp === undefined) return '';
+  return virtualIp === false ? ' --no-virtual-ip' : ` --virtual-ip ${virtualIp}`;
 }
 
 async function checkVirtualIp(virtualIp: string, nodes: readonly Node[]): Promise<void> {

@@ -109,9 +109,13 @@ async function changeEndpoint(cluster: TutorialCluster, command: string, control
 
 function restoreEndpoint(cluster: TutorialCluster): Promise<void> {
   const domain = 'api.flotilla.local';
-  return changeEndpoint(cluster, line('operate/change-addresses', 'api.example.com').replace('api.example.com', domain), {
-    domain,
-  });
+  return changeEndpoint(
+    cluster,
+    line('operate/change-addresses', 'api.example.com').replace('api.example.com', `--no-virtual-ip ${domain}`),
+    {
+      domain,
+    },
+  );
 }
 
 export async function useApiLoadBalancer(cluster: TutorialCluster, t: TestContext): Promise<void> {

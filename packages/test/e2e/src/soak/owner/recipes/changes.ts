@@ -86,7 +86,10 @@ export async function changeEndpoint(turn: Turn): Promise<void> {
     await perform(turn, inSubnet(line('operate/change-addresses', '--virtual-ip')));
     editClusterFile(cluster, { controlPlaneEndpoint: parse(inSubnet(span('operate/change-addresses', 'kube-vip'))) });
   } else {
-    await perform(turn, line('operate/change-addresses', 'api.example.com').replace('api.example.com', domain));
+    await perform(
+      turn,
+      line('operate/change-addresses', 'api.example.com').replace('api.example.com', `--no-virtual-ip ${domain}`),
+    );
     editClusterFile(cluster, { controlPlaneEndpoint: { domain } });
   }
 
