@@ -41,6 +41,14 @@ test('converts flags to a kubelet configuration', () => {
   assert.deepEqual([runtime, criSocket], ['cri', '/run/crio/crio.sock']);
 });
 
+test('setting one eviction threshold keeps the others, unless they are turned off', () => {
+  const signalsWith = (evictionHard: readonly string[], members = {}) =>
+    readConfig({ ...flags, evictionHard }, { members }).thresholds.map(({ signal }) => signal);
+  assert.ok(signalsWith(['memory.available<300Mi']).includes('nodefs.available'));
+  assert.ok(!signalsWith(['nodefs.available<0%']).includes('nodefs.available'));
+  assert.ok(!signalsWith(['memory.available<300Mi'], { mergeDefaultEvictionSettings: false }).includes('nodefs.available'));
+});
+
 test('resolves symlinks in --root-dir, even if the directory does not exist yet', (t) => {
   const dir = realpathSync(mkdtempSync(join(tmpdir(), 'flotilla-config-')));
   t.after(() => rmSync(dir, { recursive: true }));

@@ -119,7 +119,8 @@ export const kubeletConfiguration = {
   evictionPressureTransitionPeriod: duration('5m0s'),
   evictionMaxPodGracePeriod: integer(0, count),
   evictionMinimumReclaim: textMap(),
-  mergeDefaultEvictionSettings: boolean(false),
+  // False in Kubernetes, where setting one threshold turns the others off, and a disk then fills up unchecked.
+  mergeDefaultEvictionSettings: boolean(true),
   localStorageCapacityIsolation: boolean(true),
 
   // Graceful node shutdown.

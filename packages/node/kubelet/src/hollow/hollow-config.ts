@@ -39,5 +39,5 @@ export function hollowConfig(
     resolvConf: '/etc/resolv.conf',
     evictionHard: ['memory.available<1'], // hollow pods must not be evicted for the host's pressure
   };
-  return readConfig(flags, { members });
+  return readConfig(flags, { members: { mergeDefaultEvictionSettings: false, ...members } });
 }

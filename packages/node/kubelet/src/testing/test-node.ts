@@ -83,6 +83,7 @@ export async function testNode(
       const resolved = resolveConfiguration(kubeletConfiguration, {
         staticPodPath: join(rootDir, 'manifests'),
         evictionHard: {},
+        mergeDefaultEvictionSettings: false,
         ...members,
       });
       const config = {

@@ -315,6 +315,9 @@ export function cloudControllerManager({ paths }: Plan, host: Host, pool: readon
  */
 export const keepImagesFlag = '--image-gc-high-threshold=100';
 
+/** A local cluster shares the disk with other programs, so disk pressure must not evict pods. */
+const noDiskEvictionFlag = '--eviction-hard=nodefs.available<0%,nodefs.inodesFree<0%,imagefs.available<0%,imagefs.inodesFree<0%';
+
 export function kubelet({ cluster, paths, podNetwork, runtime, member }: Plan, host: Host, index?: number): ProcessSpec {
   const port = componentPorts.kubelet;
   const name = numberedName('kubelet', index);
@@ -341,8 +344,7 @@ export function kubelet({ cluster, paths, podNetwork, runtime, member }: Plan, h
         ]),
     // Only a kubelet that is installed in the standard state directory may use the machine-wide /var/log/pods.
     ...(member !== undefined && paths.data === '/var/lib/flotilla/data' ? ['--pod-logs-dir=/var/log/pods'] : []),
-    // A local cluster shares the disk with other programs, so disk pressure must not evict pods.
-    ...(member === undefined ? ['--eviction-hard=memory.available<100Mi'] : []),
+    ...(member === undefined ? [noDiskEvictionFlag] : []),
     ...(isSimulatedHost ? [keepImagesFlag] : []),
     ...(sharesMachine ? ['--shared-machine'] : []),
     ...(cluster.privateHostPaths === undefined ? [] : [`--private-host-paths=${cluster.privateHostPaths.join()}`]),

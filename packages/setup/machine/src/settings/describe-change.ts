@@ -3,7 +3,7 @@ import { currentValues, eventualValues, type SettingsFacts, sharedValues } from 
 import { takesFile } from './read-request.js';
 import { type Entry, entriesFor } from './record.js';
 import type { SettingsRequest } from './request.js';
-import { isSameValue, isWithin, sectionOf, valueText } from './values.js';
+import { isSameValue, sectionOf, valueText } from './values.js';
 
 /** The values that an entry replaces: on each machine, or else in what new machines get. */
 export function replacedValues(
@@ -62,19 +62,6 @@ export function remarks({ origin }: SettingsRequest, entries: readonly Entry[], 
   return [
     ...local,
     ...separate,
-    ...evictionWarnings(entries, facts),
     ...(kept.length > 0 && origin === 'command' ? [`Not mentioned, and kept: ${kept.join(', ')}`] : []),
-  ];
-}
-
-/** As in Kubernetes, the first threshold that is set replaces all the default ones. */
-function evictionWarnings(entries: readonly Entry[], facts: SettingsFacts): readonly string[] {
-  const merge = 'kubelet.mergeDefaultEvictionSettings';
-  const isThreshold = (key: string) => isWithin(key, 'kubelet.evictionHard');
-  const earlier = Object.keys(sharedValues(facts));
-  const given = entries.filter(({ value }) => value !== undefined).map(({ key }) => key);
-  if (!given.some(isThreshold) || earlier.some(isThreshold) || [...earlier, ...given].includes(merge)) return [];
-  return [
-    `Warning: kubelet.evictionHard turns off the default thresholds that it does not list; to keep them, set ${merge}=true`,
   ];
 }

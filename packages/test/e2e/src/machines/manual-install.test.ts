@@ -78,6 +78,7 @@ before(async () => {
       authentication: { anonymous: { enabled: false }, webhook: { enabled: true }, x509: { clientCAFile: 'ca.crt' } },
       containerRuntimeEndpoint: 'unix:///run/containerd/containerd.sock',
       evictionHard: { 'nodefs.available': '1Mi' }, // the disk is shared with other tests
+      mergeDefaultEvictionSettings: false,
     }),
   );
 });
