@@ -73,6 +73,25 @@ test('a sign-in link works only once', async () => {
   );
 });
 
+test("signing out deletes the session's Secret, and not that of a user's own token", async () => {
+  const secrets = cluster.client().resource(kinds.secrets);
+  const signOut = async (namespace: string, account: string) => {
+    cluster.storage.create(kinds.secrets, namespace, { metadata: { name: 'bound' } });
+    const claims = { sub: `system:serviceaccount:${namespace}:${account}`, 'kubernetes.io': { secret: { name: 'bound' } } };
+    const authorization = `Bearer e30.${Buffer.from(JSON.stringify(claims)).toString('base64url')}.signature`;
+    assert.equal((await fetch(`${url}/sign-out`, { method: 'POST', headers: { authorization } })).status, 200);
+  };
+
+  await signOut('flotilla-dashboard', 'administrator');
+  await signOut('default', 'ci');
+  const { items } = await secrets.list({ fieldSelector: 'metadata.name=bound' });
+  assert.deepEqual(
+    items.map(({ metadata }) => metadata.namespace),
+    ['default'],
+  );
+  assert.equal((await fetch(`${url}/sign-out`, { method: 'POST', headers: { authorization: 'Bearer plain' } })).status, 200);
+});
+
 test("proxies API requests with the user's credentials, and rejects its own routes without a token", async () => {
   cluster.storage.create(kinds.configMaps, 'default', { metadata: { name: 'settings' }, data: { a: '<script>' } });
   const answer = await fetch(`${url}/k8s/api/v1/namespaces/default/configmaps/settings`, {

@@ -1,5 +1,6 @@
 import { statusErrors } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
+import { endSession } from '@flotilla/client/sign-in-link';
 import { diagnoseCluster } from '@flotilla/why';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { ApiClients } from './api-clients.js';
@@ -53,20 +54,23 @@ export function jsonRoutes(app: FastifyInstance, deps: RouteDeps): void {
   app.register(async (scope) => userRoutes(scope, deps));
 }
 
+function tokenOf(request: FastifyRequest): string {
+  const token = /^Bearer (\S+)$/i.exec(request.headers.authorization ?? '')?.[1];
+  if (token === undefined) throw statusErrors.unauthorized();
+  return token;
+}
+
 function userRoutes(app: FastifyInstance, { clients, podPages, clusterName, storeUrls, supervisorSocket }: RouteDeps): void {
   app.decorateRequest('user');
-  app.addHook('onRequest', async (request) => {
-    const token = /^Bearer (\S+)$/i.exec(request.headers.authorization ?? '')?.[1];
-    if (token === undefined) throw statusErrors.unauthorized();
-    request.setDecorator('user', clients.of(token));
-  });
+  app.addHook('onRequest', async (request) => request.setDecorator('user', clients.of(tokenOf(request))));
   const user = (request: FastifyRequest) => request.getDecorator<ApiClient>('user');
 
   app.post<{ Body: PortTarget }>('/pod-pages', { schema: { body: portTargetSchema } }, async (request) =>
     podPages.open(user(request), await findPodPort(user(request), request.body)),
   );
-  app.delete('/pod-pages', async (request) => {
+  app.post('/sign-out', async (request) => {
     podPages.endOf(user(request));
+    await endSession(user(request), tokenOf(request));
     return {};
   });
   app.get('/cluster', async (request) => {

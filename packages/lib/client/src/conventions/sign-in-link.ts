@@ -1,14 +1,19 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { resourceTypes, type Secret } from '@flotilla/api';
+import { hasReason, resourceTypes, type Secret } from '@flotilla/api';
 import type { ApiClient } from '../api-client.js';
 
-/** Holds one Secret per unused sign-in link. The CLI creates them, and the dashboard redeems them. */
+/**
+ * Holds one Secret per unused sign-in link, and one per session. The CLI creates them. The dashboard deletes a link's
+ * when it is used, and a session's at sign-out.
+ */
 export const signInNamespace = 'flotilla-dashboard';
 /** How long a dashboard session lasts. */
 const sessionSeconds = 12 * 3_600;
 const linkLifetimeMs = 24 * 3_600_000;
 const serviceAccount = 'administrator';
-const label = { 'flotilla.local/sign-in': 'link' } as const;
+/** Its value is `link` or `session`. */
+const label = 'flotilla.local/sign-in';
+const names = { namespace: signInNamespace };
 
 /**
  * Returns the name of a sign-in link's Secret. It contains a hash of the link's code, so that it does not
@@ -18,12 +23,24 @@ export function signInSecretName(code: string): string {
   return `sign-in-${createHash('sha256').update(code).digest('hex').slice(0, 40)}`;
 }
 
-/** Creates a bearer token with the permissions and lifetime of a dashboard session. */
+/** Starts a session, and returns its bearer token. The token is bound to a Secret, and works only while that exists. */
 export async function createAdminToken(client: ApiClient): Promise<string> {
+  await deleteExpired(client);
+  const { metadata } = await client.resource(resourceTypes.secrets).create({
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata: { name: `session-${randomBytes(12).toString('hex')}`, ...names, labels: { [label]: 'session' } },
+  } as Secret);
+
+  const boundObjectRef = { apiVersion: 'v1', kind: 'Secret', name: metadata.name, uid: metadata.uid };
   const { status } = await client.request<{ readonly status: { readonly token: string } }>({
     method: 'POST',
     path: `/api/v1/namespaces/${signInNamespace}/serviceaccounts/${serviceAccount}/token`,
-    body: { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenRequest', spec: { expirationSeconds: sessionSeconds } },
+    body: {
+      apiVersion: 'authentication.k8s.io/v1',
+      kind: 'TokenRequest',
+      spec: { expirationSeconds: sessionSeconds, boundObjectRef },
+    },
   });
   return status.token;
 }
@@ -35,23 +52,53 @@ export async function createAdminToken(client: ApiClient): Promise<string> {
  * @throws StatusError
  */
 export async function createSignInLink(client: ApiClient, url: string): Promise<string> {
-  const names = { namespace: signInNamespace };
   const token = await createAdminToken(client);
   const code = randomBytes(24).toString('base64url');
-  const secrets = client.resource(resourceTypes.secrets);
   const untilMs = client.clock.wallMs() + linkLifetimeMs;
   const base64 = (text: string) => Buffer.from(text).toString('base64');
-  await secrets.create({
+  await client.resource(resourceTypes.secrets).create({
     apiVersion: 'v1',
     kind: 'Secret',
-    metadata: { name: signInSecretName(code), ...names, labels: label },
+    metadata: { name: signInSecretName(code), ...names, labels: { [label]: 'link' } },
     data: { token: base64(token), until: base64(String(untilMs)) },
   } as Secret);
-  const { items } = await secrets.list({ ...names, labelSelector: 'flotilla.local/sign-in=link' });
+  return `${url}/login/${code}`;
+}
+
+/**
+ * Ends the session of a token from `createAdminToken`. Any other token is its user's own credential, and stays valid.
+ * @param client authenticates with that token, so the API server verifies what is only read here
+ * @throws StatusError
+ */
+export async function endSession(client: ApiClient, token: string): Promise<void> {
+  const name = sessionOf(token);
+  if (name === undefined) return;
+  try {
+    await client.resource(resourceTypes.secrets).delete(name, names);
+  } catch (error) {
+    if (!hasReason(error, 'NotFound')) throw error;
+  }
+}
+
+/** The name of the session's Secret. */
+function sessionOf(token: string): string | undefined {
+  const [, payload = ''] = token.split('.');
+  try {
+    const claims = JSON.parse(Buffer.from(payload, 'base64url').toString());
+    if (claims.sub !== `system:serviceaccount:${signInNamespace}:${serviceAccount}`) return undefined;
+    return claims['kubernetes.io'].secret?.name;
+  } catch {
+    return undefined; // It is not a JWT.
+  }
+}
+
+/** Deletes the Secrets of expired links and sessions. A link's lifetime is the longer one. */
+async function deleteExpired(client: ApiClient): Promise<void> {
+  const secrets = client.resource(resourceTypes.secrets);
+  const { items } = await secrets.list({ ...names, labelSelector: label, metadataOnly: true });
   for (const { metadata } of items) {
     const ageMs = client.clock.wallMs() - Date.parse(metadata.creationTimestamp ?? '');
-    // Ignore a failure to delete an expired link's Secret, because creating the next link retries it.
+    // Ignore a failure, because the next sign-in retries it.
     if (ageMs > linkLifetimeMs) await secrets.delete(metadata.name, names).catch(() => {});
   }
-  return `${url}/login/${code}`;
 }

@@ -244,7 +244,9 @@ test('a user is told what they may not read or change', async () => {
   await cluster.kubectl(['create', 'serviceaccount', 'guest']);
   await cluster.kubectl(['create', 'role', 'guest', '--verb=get', '--resource=secrets', '--resource-name=env']);
   await cluster.kubectl(['create', 'rolebinding', 'guest', '--role=guest', '--serviceaccount=default:guest']);
+  await page.route('**/sign-out', (route) => route.abort(), { times: 1 });
   await button('Sign out').click();
+  await page.getByText('the server did not confirm that the session has ended').waitFor();
   await page.getByLabel('Token').fill(await cluster.kubectl(['create', 'token', 'guest']));
   await button('Sign in').click();
   await button('Sign out').waitFor();

@@ -548,8 +548,17 @@ describe('the dashboard in a real browser', () => {
     await cluster.kubectl(['create', 'serviceaccount', 'guest']);
     await cluster.kubectl(['create', 'rolebinding', 'guest', '--clusterrole=view', '--serviceaccount=default:guest']);
     const token = await cluster.kubectl(['create', 'token', 'guest']);
+    const session = await page.evaluate('localStorage.getItem("flotilla-token")');
+    const statusOf = async (bearer: unknown) =>
+      (await fetch(new URL('/k8s/api', page.url()), { headers: { authorization: `Bearer ${bearer}` } })).status;
+    const otherSession = (await cluster.flotilla('sign-in', '--token')).stdout.trim();
+    assert.equal(await statusOf(session), 200);
+
     await page.getByRole('button', { name: 'Sign out' }).click();
     await page.getByLabel('Token').fill(token);
+    await eventually('the session has ended on the server', async () => assert.equal(await statusOf(session), 401));
+    assert.equal(await statusOf(otherSession), 200);
+    assert.equal(await page.getByRole('alert').count(), 0);
     await eventually('access to the pod’s web page is revoked', async () =>
       assert.equal((await podPage.reload())?.status(), 403),
     );

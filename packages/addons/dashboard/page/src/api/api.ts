@@ -95,7 +95,7 @@ async function request(
   for (const [, text = ''] of response.headers.get('warning')?.matchAll(/299 \S+ "((?:[^"\\]|\\.)*)"/g) ?? [])
     onWarning?.(text.replace(/\\(.)/g, '$1'));
   if (response.ok) return response;
-  if (response.status === 401 && token.value !== undefined) signOut();
+  if (response.status === 401 && token.value !== undefined) void signOut();
   const text = await response.text();
   throw new ApiError(response.status, messageOf(text) ?? `${response.status} ${response.statusText}`);
 }

@@ -3,6 +3,8 @@ import { signal } from '@preact/signals';
 const key = 'flotilla-token';
 /** The localStorage key of the user's cached discovery results. */
 export const resourcesKey = 'flotilla-resources';
+const unconfirmedKey = 'flotilla-unconfirmed-sign-out';
+const signOutTimeoutMs = 5_000;
 
 /**
  * The user's bearer token. It stays in localStorage until it expires or the user signs out, and
@@ -15,14 +17,23 @@ export function signIn(value: string): void {
   token.value = value;
 }
 
-export function signOut(): void {
-  // Also close the user's proxies to pod web pages. With an expired token this request fails, but so do the proxies.
+/** The browser forgets the token first, so that it is gone even if the server does not respond. */
+export async function signOut(): Promise<void> {
   const headers = { authorization: `Bearer ${token.value}` };
-  // Best effort: the page signs out even if the server is unreachable.
-  void fetch('/pod-pages', { method: 'DELETE', headers, keepalive: true }).catch(() => {});
   localStorage.removeItem(key);
   localStorage.removeItem(resourcesKey);
+  sessionStorage.setItem(unconfirmedKey, 'true');
+
+  const request = { method: 'POST', headers, keepalive: true, signal: AbortSignal.timeout(signOutTimeoutMs) };
+  const response = await fetch('/sign-out', request).catch(() => undefined);
+  // 401 means that the token has already stopped working.
+  if (response?.ok || response?.status === 401) sessionStorage.removeItem(unconfirmedKey);
   forget();
+}
+
+/** Whether this tab has signed out without the server's confirmation that the session has ended. */
+export function isSignOutUnconfirmed(): boolean {
+  return sessionStorage.getItem(unconfirmedKey) !== null;
 }
 
 /** Reloads the dashboard, so that the next user sees none of this user's data. */

@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
 import { ApiError, fetchFromServer } from '../api/api.js';
-import { signIn } from '../api/session.js';
+import { isSignOutUnconfirmed, signIn } from '../api/session.js';
 import { currentUrl, navigate } from './routing.js';
 
 function explain(failure: Error): string {
@@ -39,6 +39,12 @@ export function SignIn() {
       {error !== undefined && (
         <p class="problem" role="alert">
           {error}
+        </p>
+      )}
+      {isSignOutUnconfirmed() && (
+        <p class="problem" role="alert">
+          This browser has forgotten its token, but the server did not confirm that the session has ended. To end all of the
+          administrator’s sessions, run “flotilla delete secrets -n flotilla-dashboard -l flotilla.local/sign-in”.
         </p>
       )}
       <form onSubmit={submit}>
