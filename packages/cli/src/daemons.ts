@@ -22,9 +22,9 @@ export const daemonNames = [
 
 export type DaemonName = (typeof daemonNames)[number];
 
-/** Returns the daemon that a command-line argument names. `doors` is an alias of `port-forwarder`. */
+/** Returns the daemon that a command-line argument names. */
 export function daemonNamed(argument: string | undefined): DaemonName | undefined {
-  return argument === 'doors' ? 'port-forwarder' : daemonNames.find((name) => name === argument);
+  return daemonNames.find((name) => name === argument);
 }
 
 export async function loadDaemon(name: DaemonName): Promise<Daemon> {

@@ -31,9 +31,6 @@ export const bodyTimeoutMs = 60_000;
 /** The timeout for a connection, as in containerd. */
 export const connectTimeoutMs = 30_000;
 
-/** The timeout for a connection that has a second route to fall back to. */
-export const routeFallbackMs = 5_000;
-
 /** The limit on consecutive download attempts that receive no data. */
 export const attemptsMax = 5;
 

@@ -74,9 +74,7 @@ export async function openRuntime(
     }
 
     const { ProcessRuntime, builtInCatalog } = await import('@flotilla/runtimes/process');
-    // Also search packages/kubelet/images, where users of earlier releases may have added their own images.
-    const formerCatalog = join(builtInCatalog, '../../../kubelet/images');
-    const imageCatalogs = [formerCatalog, builtInCatalog, ...(imageCatalog === undefined ? [] : [imageCatalog])];
+    const imageCatalogs = [builtInCatalog, ...(imageCatalog === undefined ? [] : [imageCatalog])];
     return new ProcessRuntime({ ...options, imageCatalogs });
   } catch (error) {
     if (error instanceof RuntimeError) throw new ConfigError(error.message);

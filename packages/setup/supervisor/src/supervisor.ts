@@ -107,9 +107,8 @@ export class Supervisor {
     return this.#hasStarted;
   }
 
-  /** `doors` is the port forwarder's name in earlier releases, and in the state that they saved. */
   find(name: string): ManagedProcess | undefined {
-    return this.#processes.get(name) ?? (name === 'doors' ? this.#processes.get('port-forwarder') : undefined);
+    return this.#processes.get(name);
   }
 
   /** Stops a previous supervisor's leftover processes, then starts the stages in order. */

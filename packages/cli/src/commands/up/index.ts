@@ -234,7 +234,7 @@ async function printSummary(state: StateDir, { cluster, specs }: SavedCluster): 
     specs.find(({ component }) => component === 'registry'),
     'port',
   );
-  console.log(`\n${summary(state, cluster, link, !hasExample, process.stdout.isTTY, registry)}`);
+  console.log(`\n${summary(state, cluster, link, !hasExample, registry)}`);
   await printWarnings(state, console.log);
   const advice = logoutWarning();
   if (advice !== undefined) console.log(`\n${advice}`);

@@ -7,7 +7,6 @@ import {
   type SavedCluster,
   type StateDir,
 } from '@flotilla/cluster';
-import { daemonNamed } from '../../daemons.js';
 import type { UpFlags } from './options.js';
 import { processesOf } from './processes.js';
 import { dashboardPortOffset } from './slots.js';
@@ -89,8 +88,15 @@ function isFirstRelease(specs: readonly ProcessSpec[]): boolean {
   return specs.some(({ component, args }) => component === 'proxy' && !args.includes('--proxy-mode=auto'));
 }
 
+/** A state directory may store the port forwarder under its first name. */
+function currentName(stored: string): string {
+  return stored === 'doors' ? 'port-forwarder' : stored;
+}
+
 function componentFlags(extraArgs: ExtraArgs): Remembered {
-  const all = Object.entries(extraArgs).flatMap(([component, args = []]) => args.map((arg) => `${component}:${arg}`));
+  const all = Object.entries(extraArgs).flatMap(([component, args = []]) =>
+    args.map((arg) => `${currentName(component)}:${arg}`),
+  );
   const registries = all.find((text) => text.startsWith(`kubelet:${registriesFlag}`));
   return {
     registries: registries?.slice(`kubelet:${registriesFlag}`.length),
@@ -105,7 +111,7 @@ function extraArgsOf({ cluster, specs }: SavedCluster, state: StateDir): ExtraAr
   const nameOf = (arg: string) => arg.split('=')[0];
   const extraArgs: Record<string, readonly string[]> = {};
   for (const { name, component, args } of specs) {
-    const known = generated.find((spec) => spec.name === (daemonNamed(name) ?? name))?.args;
+    const known = generated.find((spec) => spec.name === currentName(name))?.args;
     if (known === undefined || component in extraArgs) continue;
     const first = args.findIndex((arg, i) => {
       if (formerDefaults.includes(arg)) return false;

@@ -11,7 +11,6 @@ test('the summary suggests calling the example only if it was deployed', () => {
   assert.doesNotMatch(summary(new StateDir('/s'), cluster, undefined, true), /curl/);
 });
 
-test('the summary labels the link Dashboard, and repeats it as Page only for scripts', () => {
-  assert.match(summary(new StateDir('/s'), cluster, 'link', true, true), /^Dashboard link\nAPI /);
-  assert.match(summary(new StateDir('/s'), cluster, 'link', true, false), /^Dashboard link\nPage {6}link\nAPI /);
+test('the summary begins with the link to the dashboard', () => {
+  assert.match(summary(new StateDir('/s'), cluster, 'link', true), /^Dashboard link\nAPI /);
 });

@@ -7,17 +7,14 @@ export function summary(
   cluster: Cluster,
   link: string | undefined,
   bare: boolean,
-  isTerminal = process.stdout.isTTY,
   registryPort?: string,
 ): string {
   const cli = shellQuote(cliCommandName(process.cwd()));
   const isSelected = state.root === new StateDir(process.env['FLOTILLA_STATE_DIR'] ?? defaultStateDir).root;
   const curl = process.env['http_proxy'] === undefined ? 'curl' : "curl --noproxy '*'";
   const [firstNode] = cluster.nodes;
-  // Scripts that were written for earlier releases find the link by the label `Page`.
-  const linkLabels = isTerminal ? ['Dashboard'] : ['Dashboard', 'Page'];
   return [
-    ...(link === undefined ? [] : linkLabels.map((label) => `${label.padEnd(9)} ${link}`)),
+    ...(link === undefined ? [] : [`Dashboard ${link}`]),
     `API       ${adminUrl(cluster)}`,
     `kubectl   export KUBECONFIG=${shellQuote(state.kubeconfig)}`,
     ...(registryPort === undefined ? [] : [`Registry  localhost:${registryPort}`]),

@@ -82,9 +82,9 @@ interface Attempt {
 
 type ReadBlob = (digest: string, signal: AbortSignal) => AsyncIterable<Buffer>;
 
-function connect({ path }: Reference, { endpoint, credentials, host }: Attempt, { settings, log }: ResolveOptions) {
+function connect({ path }: Reference, { endpoint, credentials, host }: Attempt, { settings }: ResolveOptions) {
   const isLoopbackTls = !endpoint.isMirror && isLoopback(host) && endpoint.url.startsWith('https:');
-  const transport = openTransport(host, settings, log, isLoopbackTls);
+  const transport = openTransport(host, settings, isLoopbackTls);
   const client = new RegistryClient(endpoint, path, credentials, transport, async (url, repository) => {
     // Another server chose this URL, so plain HTTP gets credentials only where the node's settings allow it.
     const isTrusted = url.protocol === 'https:' || isLoopback(url.host) || settings.hosts?.[url.host]?.insecure === true;

@@ -72,13 +72,11 @@ test('pulls use the proxy of their scheme, except from loopback and NO_PROXY', a
   assert.deepEqual(proxy.requests, []);
 });
 
-test('a node that has only HTTP_PROXY keeps pulling through it, with a warning', async (t) => {
-  const { registry, warnings, pull } = await setUp(t);
+test('HTTP_PROXY does not apply to a registry with HTTPS', async (t) => {
+  const { registry, pull } = await setUp(t);
   const proxy = await startHttpProxy(t, { targets: { [`${far}:443`]: await serveTls(t, registry) } });
   await pull(far, { hosts }, { HTTPS_PROXY: proxy.url });
-  assert.equal(warnings.length, 0);
-  await pull(far, { hosts }, { HTTP_PROXY: proxy.url });
-  assert.match(warnings[0] ?? '', /Set HTTPS_PROXY/);
+  await assert.rejects(pull(far, { hosts }, { HTTP_PROXY: proxy.url }), /network is unreachable$/);
 });
 
 test('a layer that is rate limited, slow and cut off arrives through the socket and a proxy', async (t) => {

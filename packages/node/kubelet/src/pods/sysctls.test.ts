@@ -26,12 +26,11 @@ test('the pod and the allowlist may each separate a name with dots or slashes', 
   }
 });
 
-test("an allowlist that spells an interface's name with its dot keeps working", () => {
-  const allowed = ['net.ipv4.conf.eth0.7.forwarding'];
-  assert.equal(refusal('net/ipv4/conf/eth0.7/forwarding', allowed), undefined);
+test("an allowlist spells the dot in an interface's name as the pod does", () => {
+  assert.equal(refusal('net/ipv4/conf/eth0.7/forwarding', ['net.ipv4.conf.eth0/7.forwarding']), undefined);
   assert.equal(
-    refusal('net/ipv4/conf/eth0.8/forwarding', allowed)?.message,
-    'forbidden sysctl: "net.ipv4.conf.eth0/8.forwarding" not allowlisted',
+    refusal('net/ipv4/conf/eth0.7/forwarding', ['net.ipv4.conf.eth0.7.forwarding'])?.message,
+    'forbidden sysctl: "net.ipv4.conf.eth0/7.forwarding" not allowlisted',
   );
 });
 

@@ -40,12 +40,10 @@ export function sysctlRejection({ spec }: Pod, allowed: readonly string[]): Admi
 }
 
 function problemOf(name: string, { hostNetwork, hostIPC }: Pod['spec'], allowed: readonly string[]): string | undefined {
-  // Allowlists that were written for release 0.6 spell the interface `eth0.100` with its dot.
   const allDots = name.replaceAll('/', '.');
   if (allDots.startsWith('net.') && hostNetwork === true) return 'not allowed with host net enabled';
   if (/^(kernel\.(shm|msg|sem)|fs\.mqueue\.)/.test(allDots) && hostIPC === true) return 'not allowed with host ipc enabled';
-  const isListed = (spelling: string) =>
-    allowed.some((entry) => (entry.endsWith('*') ? spelling.startsWith(entry.slice(0, -1)) : spelling === entry));
-  const isAllowed = isListed(name) || isListed(allDots);
+
+  const isAllowed = allowed.some((entry) => (entry.endsWith('*') ? name.startsWith(entry.slice(0, -1)) : name === entry));
   return safe.has(name) || isAllowed ? undefined : 'not allowlisted';
 }

@@ -78,21 +78,9 @@ export function namespaceProcesses(
 
   // The forwarder's own address is among those that it forwards, so it is planned twice: first without any forwards.
   const planned = planProcesses(plan);
-  const fixedForwards = [
-    ...forwardedAddresses(cluster, [portForwarder(plan, []), ...planned], ports).doors,
-    ...formerDnsAddresses(cluster),
-  ];
+  const fixedForwards = forwardedAddresses(cluster, [portForwarder(plan, []), ...planned], ports).doors;
   const { specs } = forwardedAddresses(cluster, [portForwarder(plan, fixedForwards), ...planned], ports);
   return withExtraArgs([...specs, ...(ports.registry === undefined ? [] : [registry(paths, ports.registry)])], extraArgs);
-}
-
-/** Port forwards from the addresses that earlier releases printed for DNS, which they ran on control planes. */
-function formerDnsAddresses(cluster: Cluster): readonly string[] {
-  const servers = addonHosts(cluster, 'dns');
-  return cluster.controlPlanes.slice(0, replicasMax).flatMap(({ outside }, i) => {
-    const server = servers[i] ?? servers[0];
-    return server === undefined ? [] : `${outside}:10053=${server.address}:53`;
-  });
 }
 
 /**
@@ -155,10 +143,5 @@ export function withExtraArgs(specs: readonly ProcessSpec[], extraArgs: ExtraArg
   const hasKubeletConfig = extraArgs.kubelet?.some((arg) => /^--config(-dir)?(=|$)/.test(arg));
   const isKept = (arg: string) => (!hasKubeletConfig || arg !== keepImagesFlag) && !isReplacedEncryptionArg(arg, extraArgs);
 
-  // `doors` is an alias of `port-forwarder`.
-  const extra: ExtraArgs = {
-    ...extraArgs,
-    'port-forwarder': ['doors', 'port-forwarder'].flatMap((name) => extraArgs[name] ?? []),
-  };
-  return specs.map((spec) => ({ ...spec, args: withOwnerArgs(spec.args.filter(isKept), extra[spec.component] ?? []) }));
+  return specs.map((spec) => ({ ...spec, args: withOwnerArgs(spec.args.filter(isKept), extraArgs[spec.component] ?? []) }));
 }

@@ -31,7 +31,7 @@ async function benchList({ rounds }: { readonly rounds: number }, report: Report
   const browser = await managed(startBrowser(executable), (started) => started.close());
   const first = await browser.newContext();
   const page = await first.newPage();
-  await page.goto(/^Page +(\S+)$/m.exec(cluster.upOutput)?.[1] ?? '');
+  await page.goto(/^Dashboard +(\S+)$/m.exec(cluster.upOutput)?.[1] ?? '');
   await page.getByRole('heading', { name: 'Overview' }).waitFor();
   const signedIn = await first.storageState();
   const { origin } = new URL(page.url());
