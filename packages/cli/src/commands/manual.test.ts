@@ -2,11 +2,14 @@
 // @test reads=**.md
 
 import assert from 'node:assert/strict';
-import { relative } from 'node:path';
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, relative } from 'node:path';
 import { before, test } from 'node:test';
 import { checkoutRoot } from '@flotilla/cluster';
-import { daemonCommand } from '@flotilla/process';
-import { codeIn, markdownPages } from '@flotilla/testing';
+import { daemonCommand, flotillaVersion } from '@flotilla/process';
+import { codeIn, markdownPages, probe, requires } from '@flotilla/testing';
 import type { Command } from 'commander';
 import { daemonNames, loadDaemon } from '../daemons.js';
 import { subcommands } from './index.js';
@@ -61,3 +64,40 @@ test('every flotilla command and flag that the docs show exists', () => {
     [],
   );
 });
+
+const releaseTable = readFileSync(join(checkoutRoot, 'packages/docs/operate/upgrade.md'), 'utf8');
+/** The first commit in the table of releases, where this release has none. */
+const [, lastRelease = ''] = /^\| [\d.]+ \| `([\da-f]+)` \|/m.exec(releaseTable) ?? [];
+// A run as root would refuse a checkout that belongs to another user.
+const git = ['-c', 'safe.directory=*', '-C', checkoutRoot];
+
+/** A row of the reference has a command in its first cell, and the flags in its last. */
+function referenceLines(page: string): string[] {
+  const rows = readFileSync(page, 'utf8').matchAll(/^\| `(flotilla [a-z -]+).*\|(.*)\|$/gm);
+  return [...rows].map(([, command, flags = '']) => `${command} ${flags.replace(/[`,]/g, '')}`);
+}
+
+test(
+  "every command and flag in the last release's manual is still accepted, or has an upgrade step in the notes",
+  requires(probe(`commit ${lastRelease}`, 'git', ...git, 'cat-file', '-e', lastRelease)),
+  (t) => {
+    const released = mkdtempSync(join(tmpdir(), 'flotilla-manual-'));
+    t.after(() => rmSync(released, { recursive: true }));
+    execFileSync('git', [...git, 'archive', '--output', join(released, 'pages.tar'), lastRelease, '*.md']);
+    execFileSync('tar', ['-xf', 'pages.tar', '--no-same-owner'], { cwd: released });
+
+    const reference = referenceLines(join(released, 'packages/docs/reference/cli.md'));
+    assert.ok(reference.some((line) => /^flotilla up .* --nodes /.test(line)));
+    const shown = [...reference, ...markdownPages(released).flatMap(codeIn)].flatMap(invocations);
+
+    const notes = join(checkoutRoot, `packages/docs/releases/${flotillaVersion.replace(/\.\d+$/, '')}.md`);
+    const noted = codeIn(notes).flatMap((code) => code.split(/[\s=]/));
+    const isNoted = (mistake: string) => noted.includes(mistake.replace(/^no \w+ |"/g, ''));
+    const lost = shown.flatMap((words) =>
+      mistakes(program, words)
+        .filter((mistake) => !isNoted(mistake))
+        .map((mistake) => `${words.join(' ')}: ${mistake}`),
+    );
+    assert.deepEqual(lost, []);
+  },
+);

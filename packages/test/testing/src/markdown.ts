@@ -6,8 +6,8 @@ const checkout = fileURLToPath(new URL('../../../..', import.meta.url));
 const fencedBlock = /^ *```.*?^ *```/gms;
 
 /** The paths of the README, the security policy, the manual and the packages' READMEs. */
-export function markdownPages(): string[] {
-  return [join(checkout, 'README.md'), ...['.github', 'packages'].flatMap((dir) => pagesIn(join(checkout, dir)))];
+export function markdownPages(root = checkout): string[] {
+  return [join(root, 'README.md'), ...['.github', 'packages'].flatMap((dir) => pagesIn(join(root, dir)))];
 }
 
 /** A page without its fenced blocks. */
