@@ -6,17 +6,16 @@ import { eventually, fileRequires, isolatedNetwork, program } from '@flotilla/te
 import { DatabaseClient } from '../harness/database-client.js';
 import { manual, Site } from '../harness/operations.js';
 import { machineHosts } from '../harness/requirements.js';
-import { releasedPackage, releaseInHistory } from '../systemd/artifacts.js';
+import { lastRelease, releasedPackage, releaseInHistory } from '../systemd/artifacts.js';
 
-const release = 'e8d1eb9a';
 const { after, before, describe, test } = fileRequires(
   machineHosts,
   isolatedNetwork,
   program('openssl', 'curl', 'etcdctl'),
-  releaseInHistory(release),
+  releaseInHistory(lastRelease),
 );
 
-describe('one machine of release 0.4 grows, changes everything and retires, while its database serves', () => {
+describe('one machine of the last release grows, changes everything and retires, while its database serves', () => {
   let site: Site;
   let client: DatabaseClient;
   let firstContainer: string;
@@ -35,7 +34,7 @@ describe('one machine of release 0.4 grows, changes everything and retires, whil
   before(async () => {
     site = await Site.start('cp1', 'cp2', 'cp3', 'n1');
     await site.machines.connectThisNetwork();
-    await site.machines.install(await releasedPackage(release));
+    await site.machines.install(await releasedPackage(lastRelease));
     await site.addDnsRecord('cp1', site.machines.address('cp1'));
     await site.sh('cp1', 'flotilla init --schedulable; kubectl create secret generic password --from-literal=k=v');
     await site.deployDatabase('cp1');
@@ -51,7 +50,7 @@ describe('one machine of release 0.4 grows, changes everything and retires, whil
 
   serving('the upgrade leaves the database running, and the site serves wherever it is interrupted', async () => {
     await site.machines.install();
-    // New connections wait while the only gateway restarts, which each attempt does. That of release 0.4 takes 5 s to exit.
+    // New connections wait while the only gateway restarts, which each attempt does.
     await client.waitingUpTo(30_000, async () => {
       for (const step of ['snapshot', 'save', 'stop', 'start', 'addons']) {
         await site.killAfter(step, 'cp1', 'flotilla upgrade apply');
@@ -81,13 +80,12 @@ describe('one machine of release 0.4 grows, changes everything and retires, whil
     },
   );
 
-  serving('Secrets are encrypted, and then get a new key', async () => {
+  serving('Secrets stay encrypted, and get a new key', async () => {
     const onlyKey = async () => {
       const status = await site.sh('cp3', manual('secrets-encrypt status'));
       return /^KEY +SECRETS\n(flotilla-\w+) +\d+\n$/.exec(status)?.[1] ?? assert.fail(status);
     };
-    assert.match(await warnings('cp2'), /UnencryptedSecrets/);
-    await site.killedAtEachStep('cp1', manual('secrets-encrypt enable'));
+    await site.sh('cp1', manual('secrets-encrypt enable'));
     const first = await onlyKey();
     await site.killedAtEachStep('cp2', manual('secrets-encrypt rotate-keys'));
     assert.notEqual(await onlyKey(), first);

@@ -53,16 +53,6 @@ describe('a node with a database, a disruption budget and a DaemonSet', { timeou
     assert.equal(await sh(`ls ${state}/data/*/volumes`), '');
   });
 
-  test('cancel calls off what release 0.5 has left', async () => {
-    const journal = { command: 'flotilla retire n1', input: {}, started: ['Cordon n1', 'Evict its pods', 'Move to cp1: pvc'] };
-    await sh(
-      `echo '${JSON.stringify(journal)}' >${state}/operation-retire.json; kubectl cordon n1
-      kubectl annotate pv --all 'backup.flotilla.local/restore-pending="flotilla retire n1" on cp1 is moving it to cp1.'`,
-    );
-    assert.match(await sh('flotilla cancel'), /Undo: release .*\n.*Undo: uncordon n1/);
-    assert.doesNotMatch(await warnings(), /retire/);
-  });
-
   test('once the machine is told to stop, the retirement can only go forward', async () => {
     await site.killAfter('stop', 'cp1', 'flotilla retire n1');
     await assert.rejects(sh('flotilla cancel'), /n1 has been told to stop for good; run "flotilla retire n1" again/);

@@ -10,18 +10,17 @@ import { output } from '../harness/command.js';
 import { Site } from '../harness/operations.js';
 import { machineHosts, recentKubectl } from '../harness/requirements.js';
 import { SettingsRecipes } from '../harness/settings-recipes.js';
-import { releasedPackage, releaseInHistory } from '../systemd/artifacts.js';
+import { lastRelease, releasedPackage, releaseInHistory } from '../systemd/artifacts.js';
 
-const release = '67b3e653';
 const { after, before, describe, test } = fileRequires(
   machineHosts,
   isolatedNetwork,
   recentKubectl,
   program('curl'),
-  releaseInHistory(release),
+  releaseInHistory(lastRelease),
 );
 
-describe(`the settings of a cluster that release ${release} made with init and join`, () => {
+describe('the settings of a cluster that the last release made with init and join', () => {
   let site: Site;
   let recipes: SettingsRecipes;
   const sh = (script: string, name = 'cp1') => site.sh(name, script);
@@ -29,7 +28,7 @@ describe(`the settings of a cluster that release ${release} made with init and j
   before(async () => {
     site = await Site.start('cp1', 'n1', 'cp2', 'cp3', 'cp4', 'restored');
     recipes = await SettingsRecipes.start(site);
-    await output('tar', ['-xzf', await releasedPackage(release), '-C', site.shared], { timeoutMs: 180_000 });
+    await output('tar', ['-xzf', await releasedPackage(lastRelease), '-C', site.shared], { timeoutMs: 180_000 });
     const old = (command: string, name?: string) =>
       sh(command.replace('flotilla', 'node package/packages/cli/bundle/main.js'), name);
     const write = (file: string, fields: object) =>
@@ -51,18 +50,12 @@ describe(`the settings of a cluster that release ${release} made with init and j
     await recipes.check(['cp1']);
   });
 
-  test('a machine of the earlier release is named until its upgrade, and then adds the change to its own settings', async () => {
-    assert.match(await sh('flotilla status'), /n1 does not have the cluster's latest settings.*Upgrade n1/s);
+  test('a machine of the last release has added the change to its own settings, and keeps both in its upgrade', async () => {
+    await recipes.check(['cp1'], ['n1']);
     await sh('flotilla upgrade apply', 'n1');
     await recipes.check(['cp1'], ['n1']);
     await site.soon('cp1', '! flotilla why 2>&1 | grep "latest settings"');
     assert.match(await sh('flotilla settings'), /# +machines\.n1\.kubeletArgs\.node-labels: disk=ssd.*event-ttl: 2h/s);
-  });
-
-  test('the cluster warns until its owner signs its configuration', async () => {
-    await site.soon('cp1', 'flotilla status', /change settings --sign/);
-    assert.match(await sh('flotilla change settings --sign'), /event-ttl.*The configuration is signed/s);
-    await site.soon('cp1', '! flotilla why 2>&1 | grep -e --sign');
   });
 
   test('a value that stops the only API server, or locks its machine out, is taken back', async () => {

@@ -2,18 +2,17 @@
 
 import assert from 'node:assert/strict';
 import { fileRequires, program } from '@flotilla/testing';
-import { releasedPackage, releaseInHistory } from './artifacts.js';
+import { lastRelease, releasedPackage, releaseInHistory } from './artifacts.js';
 import { Fleet, systemdHosts } from './fleet.js';
 import { createSite } from './site.js';
 
-const release = 'e8d1eb9a';
-const { test } = fileRequires(...systemdHosts, program('openssl'), releaseInHistory(release));
+const { test } = fileRequires(...systemdHosts, program('openssl'), releaseInHistory(lastRelease));
 
 test('a site that needs DNS serves while its only machine is upgraded under systemd', async (t) => {
   const fleet = new Fleet();
   t.after(() => fleet.end());
   await fleet.start();
-  const host = await fleet.add('container', 'only', await releasedPackage(release));
+  const host = await fleet.add('container', 'only', await releasedPackage(lastRelease));
   await host.output('flotilla init --schedulable');
   await fleet.administerThrough(host);
   const site = await createSite(fleet, host, 3);

@@ -68,8 +68,7 @@ export class TutorialSteps {
     assert.match(await cluster.onWorkstation(this.step('create cluster')), /^The cluster site is up\.$/m);
   }
 
-  /** @param hasDeploy false for a release that lacks `flotilla deploy` */
-  async startSite(hasDeploy = true): Promise<void> {
+  async startSite(): Promise<void> {
     const cluster = this.#cluster;
     // This stands in for the public registry.
     const archive = await buildPostgresImage(cluster.clone, images);
@@ -78,7 +77,7 @@ export class TutorialSteps {
     this.step('sudo -i');
     const acme = JSON.stringify(cluster.services.pebble.settings);
     await cluster.inRootShell(this.step('cat >site.yaml').replace('{ acceptTerms: "true" }', acme));
-    await cluster.inRootShell(this.step('flotilla deploy').replace('deploy', hasDeploy ? 'deploy' : 'apply'));
+    await cluster.inRootShell(this.step('flotilla deploy'));
 
     assert.match(await cluster.onWorkstation(this.step('curl --fail')), /^OK$/m);
     for (const vm of cluster.vms) await cluster.isServedAt(vm.address);

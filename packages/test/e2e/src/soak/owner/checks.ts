@@ -101,9 +101,8 @@ const credentialsAreRight: Check = async ({ site, cluster }) => {
   return [];
 };
 
-/** A snapshot of an empty store has about 500 bytes. Members of the last release are known to save such files, so they are not checked. */
-const snapshotsHaveData: Check = async ({ site, cluster, startMs }) => {
-  if (site.isOnRelease) return [];
+/** A snapshot of an empty store has about 500 bytes. */
+const snapshotsHaveData: Check = async ({ cluster, startMs }) => {
   const isNewAndEmpty = `-name '*.snapshot' -newermt @${Math.floor(startMs / 1_000)} -size -4096c`;
   const find = (vm: SystemdHost) =>
     vm.output(

@@ -8,15 +8,15 @@ import { isolatedNetwork } from '@flotilla/testing';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { checkout } from '../../harness/checkout.js';
 import { output } from '../../harness/command.js';
-import { machineRoot, releasedClone, releaseInHistory } from '../../systemd/artifacts.js';
+import { lastRelease, lastReleaseVersion, machineRoot, releasedClone, releaseInHistory } from '../../systemd/artifacts.js';
 import { tutorialHosts } from '../../systemd/tutorial-cluster.js';
 import { exitUnlessMet, log, rerunIsolated } from '../program.js';
 import { drawSteps } from './draw.js';
 import { readHistory, startRecord } from './history.js';
-import { impossiblePairs, missingPairs, wantedPairs } from './pairs.js';
+import { missingPairs, wantedPairs } from './pairs.js';
 import { replay } from './replay.js';
 import { shorten } from './shorten.js';
-import { formatSteps, parseSteps, type Step, soakRelease } from './steps.js';
+import { formatSteps, parseSteps, type Step } from './steps.js';
 
 interface Flags {
   readonly seed: number;
@@ -47,7 +47,6 @@ function printPairs(runs: readonly (readonly Step[])[]): void {
   const missing = missingPairs(runs);
   console.log(`${wantedPairs.length - missing.length} of ${wantedPairs.length} pairs have run`);
   for (const pair of missing) console.log(`  not yet: ${pair}`);
-  for (const [pair, reason] of Object.entries(impossiblePairs)) console.log(`  impossible: ${pair}, because ${reason}`);
 }
 
 /** Each replay is a process of its own, so that it gets a new network. */
@@ -75,7 +74,7 @@ async function live(steps: readonly Step[], { fromRelease, history }: Flags): Pr
 
   const interrupt = new AbortController();
   process.once('SIGINT', () => interrupt.abort());
-  const options = { release: fromRelease && soakRelease, directory, log, onPass, signal: interrupt.signal };
+  const options = { release: fromRelease && lastRelease, directory, log, onPass, signal: interrupt.signal };
   const { passed, violations } = await replay(steps, options).catch((error: unknown) => {
     // The abandoned step would keep the process alive.
     if (interrupt.signal.aborted) process.exit(130);
@@ -106,10 +105,10 @@ async function run(flags: Flags, command: Command): Promise<void> {
   if (flags.dryRun) return printPairs(history);
 
   const requirements = tutorialHosts.filter((requirement) => requirement !== isolatedNetwork);
-  exitUnlessMet(command, [...requirements, ...(startsOnRelease ? [releaseInHistory(soakRelease)] : [])]);
+  exitUnlessMet(command, [...requirements, ...(startsOnRelease ? [releaseInHistory(lastRelease)] : [])]);
   // These download packages, which the isolated run cannot.
   await machineRoot('empty-container');
-  if (startsOnRelease) await releasedClone(soakRelease);
+  if (startsOnRelease) await releasedClone(lastRelease);
   rerunIsolated();
 }
 
@@ -124,7 +123,7 @@ export function ownerCommand(): Command {
     .addOption(
       stepsOption('shorten', 'find a shorter list whose last step still fails').conflicts(['replay', 'history', 'dryRun']),
     )
-    .option('--from-release', `create the cluster with release 0.7.0, ${soakRelease}`)
+    .option('--from-release', `create the cluster with release ${lastReleaseVersion}`)
     .option('--history <file>', 'prefer the pairs of steps that this file lacks, and append the steps that pass')
     .option('--dry-run', 'print the steps, and the pairs that the history lacks')
     .addOption(new Option('--isolated').hideHelp())

@@ -58,11 +58,6 @@ function isPossible(name: Step['name'], before: readonly Step[], isOnRelease: bo
       return !hasFourMachines(before);
     case 'lost-vm-returns':
       return before.findLast((step) => has([step], 'replace', 'restore-cluster', 'lost-vm-returns'))?.name === 'replace';
-    // These two are known faults of 0.7.0.
-    case 'change-setting':
-      return !isOnRelease;
-    case 'replace':
-      return !(isOnRelease && has(before, 'restore-namespace'));
     default:
       return true;
   }

@@ -4,7 +4,7 @@ import { parse } from 'yaml';
 import { kubectl, type Site } from './site.js';
 import type { Facts } from './verdicts.js';
 
-type Source = Pick<Site, 'cluster' | 'isOnRelease'>;
+type Source = Pick<Site, 'cluster'>;
 type Entry = readonly [name: string, value: string];
 
 function flatten(name: string, value: unknown): readonly Entry[] {
@@ -46,8 +46,7 @@ async function flagFacts(site: Source): Promise<readonly Entry[]> {
   return ofAllMachines('flags', flags);
 }
 
-async function settingFacts({ cluster, isOnRelease }: Source): Promise<readonly Entry[]> {
-  if (isOnRelease) return [];
+async function settingFacts({ cluster }: Source): Promise<readonly Entry[]> {
   const { machines, ...shared } = parse(await cluster.inRootShell('flotilla settings'));
   return [...flatten('settings', shared), ...ofAllMachines('settings.machines', Object.values(machines ?? {}))];
 }

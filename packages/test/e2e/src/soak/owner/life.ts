@@ -22,13 +22,13 @@ export async function openSite(cluster: TutorialCluster, isOnRelease: boolean, t
   const tutorial = new TutorialSteps(cluster);
   await cluster.start();
   await tutorial.createCluster();
-  await tutorial.startSite(!isOnRelease);
+  await tutorial.startSite();
   await cluster.onWorkstation(tutorial.step('/root/site.yaml'));
   await mountShortToken({ cluster });
   await tutorial.turnOnBackupsAndAlerts();
-  if (!isOnRelease) await shortenIntervals({ cluster });
+  await shortenIntervals({ cluster });
 
-  const facts = await readFacts({ cluster, isOnRelease });
+  const facts = await readFacts({ cluster });
   const outOfDns = new Set<SystemdHost>();
   const visitor = new Visitor(cluster.services.pebble.root, () => vmsInDns({ cluster, outOfDns }).map(({ address }) => address));
   const records = { facts, rows: [], backupsCheckedMs: 0, mishaps: [] };

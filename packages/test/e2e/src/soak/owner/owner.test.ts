@@ -6,21 +6,21 @@ import { mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileRequires } from '@flotilla/testing';
-import { releaseInHistory } from '../../systemd/artifacts.js';
+import { lastRelease, releaseInHistory } from '../../systemd/artifacts.js';
 import { tutorialHosts } from '../../systemd/tutorial-cluster.js';
 import { replay } from './replay.js';
-import { formatSteps, parseSteps, soakRelease } from './steps.js';
+import { formatSteps, parseSteps } from './steps.js';
 
-const { test } = fileRequires(...tutorialHosts, releaseInHistory(soakRelease));
+const { test } = fileRequires(...tutorialHosts, releaseInHistory(lastRelease));
 
-/** The recipes that `owner-recipes.test.ts` leaves out, with the orders that 0.7.0 fails. `pnpm soak owner` draws others. */
+/** The recipes that `owner-recipes.test.ts` leaves out. `pnpm soak owner` draws others. */
 const steps = parseSteps(`add-user upgrade restore-namespace replace rotate-keys+ctrl-c@2 retire+ctrl-c@3 rotate-cas+power-cut@4
   recover-quorum:1 add-user change-setting patch restore-namespace+ctrl-c@1`);
 
-test("a site of release 0.7.0 loses nothing in its owner's life", async (t) => {
+test("a site of the last release loses nothing in its owner's life", async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'owner-'));
   const { passed, violations } = await replay(steps, {
-    release: soakRelease,
+    release: lastRelease,
     directory,
     log: (line) => t.diagnostic(line),
     signal: t.signal,

@@ -15,18 +15,11 @@ const stateful: readonly RecipeName[] = [
 const later = (first: string, second: string): string => `${second} after ${first}`;
 const next = (first: string, second: string): string => `${second} directly after ${first}`;
 
-/** The pairs that cannot pass, with the reasons. */
-export const impossiblePairs: Readonly<Record<string, string>> = {
-  [later('change-setting', 'upgrade')]: 'the recipe of 0.7.0 taints every machine',
-};
-
 function orderedPairs(names: readonly RecipeName[], describe: typeof later): readonly string[] {
   return names.flatMap((first) => names.filter((second) => second !== first).map((second) => describe(first, second)));
 }
 
-export const wantedPairs: readonly string[] = [...orderedPairs(recipeNames, later), ...orderedPairs(stateful, next)].filter(
-  (pair) => !(pair in impossiblePairs),
-);
+export const wantedPairs: readonly string[] = [...orderedPairs(recipeNames, later), ...orderedPairs(stateful, next)];
 
 /** The pairs that a step completes when it follows these steps on one cluster. */
 export function pairsEndingIn(

@@ -1,6 +1,3 @@
-/** The commit of 0.7.0. The recipes before `upgrade` follow its manual, and avoid its known faults. */
-export const soakRelease = '67b3e653';
-
 export const recipeNames = [
   'deploy',
   'change-setting',

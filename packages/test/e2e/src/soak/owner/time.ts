@@ -16,7 +16,6 @@ const settings = [
   'kubelet.evictionPressureTransitionPeriod=15s',
 ];
 
-/** Release 0.7.0 cannot change its settings safely, so its clusters get these after their upgrade. */
 export async function shortenIntervals({ cluster }: Pick<Site, 'cluster'>): Promise<void> {
   await cluster.inRootShell(`flotilla change settings ${settings.map((setting) => `--set ${setting}`).join(' ')}`);
   const command = block('setup/production', 'backup schedule').replace('24h --keep 7', `${backupEveryMinutes}m --keep 3`);

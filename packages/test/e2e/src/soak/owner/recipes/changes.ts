@@ -12,7 +12,7 @@ import {
   span,
 } from '../../../systemd/recipes/owner.js';
 import { readFacts } from '../facts.js';
-import { json, type Turn } from '../site.js';
+import type { Turn } from '../site.js';
 import { perform } from '../terminal.js';
 
 /** The tutorial's command on the workstation, because the VM that has the manifest may have been replaced. */
@@ -21,35 +21,12 @@ export function deployCommand(file: string): string {
 }
 
 export async function deploy(turn: Turn): Promise<void> {
-  if (turn.site.isOnRelease) {
-    await perform(turn, `kubectl -n site set env deployment/web VERSION=${turn.number}`);
-    await perform(turn, line('setup/production', 'rollout status'));
-    return;
-  }
-
   const setVersion = `/name: VERSION/d; /name: CREATE_ADMIN/{p; s/CREATE_ADMIN.*"/VERSION, value: "${turn.number}"/}`;
   await turn.cluster.onWorkstation(`sed -i '${setVersion}' site.yaml`);
   await perform(turn, deployCommand('site.yaml'), 'workstation');
 }
 
-/** The manual of 0.7.0 says to repeat `init` and `join` with their original flags, and this owner has typed none. */
-async function repeatInitAndJoin(turn: Turn): Promise<void> {
-  const apiServer = { extraArgs: [{ name: 'event-ttl', value: '2h' }] };
-  const config = json({ apiVersion: 'kubeadm.k8s.io/v1beta4', kind: 'ClusterConfiguration', apiServer });
-  turn.changes.push(/event-ttl/);
-  // Without the endpoint, `init` refuses and asks for it.
-  await perform(
-    turn,
-    `echo ${config} >config.yaml; flotilla init --config config.yaml --control-plane-endpoint api.flotilla.local:6443`,
-  );
-
-  const join = await turn.cluster.inRootShell('flotilla certs upload');
-  for (const vm of turn.cluster.vms.slice(1)) await perform(turn, join, vm);
-}
-
 export async function changeSetting(turn: Turn): Promise<void> {
-  if (turn.site.isOnRelease) return repeatInitAndJoin(turn);
-
   const set = (setting: string) => line('setup/configuration', 'event-ttl=2h').replace('apiServerArgs.event-ttl=2h', setting);
   const pods = String(110 + turn.number);
   const choices = [

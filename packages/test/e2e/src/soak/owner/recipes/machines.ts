@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { flotillaVersion } from '@flotilla/process';
 import type { SystemdHost } from '../../../systemd/host.js';
 import { block, line, onEachVm, renewKubeconfig, setMachines, soon, span } from '../../../systemd/recipes/owner.js';
 import { prints } from '../../../systemd/tutorial-cluster.js';
@@ -6,7 +7,6 @@ import { installKubectl } from '../../../systemd/tutorial-steps.js';
 import { excuseLoss } from '../mishaps.js';
 import { chosenVm, disturbingBackups, setInDns, type Turn, tiersOnlyOn, withOutage } from '../site.js';
 import { perform } from '../terminal.js';
-import { shortenIntervals } from '../time.js';
 import { lastCompleteBackup } from './repository.js';
 
 export async function createCluster(turn: Turn): Promise<void> {
@@ -17,14 +17,11 @@ export async function upgrade(turn: Turn): Promise<void> {
   const { cluster, site } = turn;
   await cluster.pullRelease();
   await createCluster(turn);
-  await onEachVm(cluster, 'flotilla settings'); // the last release lacks this command
+  await onEachVm(cluster, `flotilla status | grep 'Flotilla ${flotillaVersion}$'`);
   if (!site.isOnRelease) return;
 
   site.isOnRelease = false;
-  await cluster.inRootShell('flotilla change settings --sign');
-  turn.changes.push(/^(settings|switches)\./, /^bindings\.[\w-]*\/(flotilla|system):(?!user)/);
-  turn.changes.push(/^flags\.authorization-mode$/); // 0.7.0 does not show the default
-  await shortenIntervals(site);
+  turn.changes.push(/^switches\./, /^bindings\.[\w-]*\/(flotilla|system):(?!user)/);
 }
 
 /** Boots an empty VM, which visitors do not use yet. */

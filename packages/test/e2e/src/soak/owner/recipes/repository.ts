@@ -21,6 +21,6 @@ export async function lastCompleteBackup(turn: Turn): Promise<{ readonly id: str
   const [last] = backups.toSorted((a, b) => b.atMs - a.atMs);
 
   assert.ok(last !== undefined, `the repository has no complete backup:\n${table}`);
-  assert.ok(turn.site.isOnRelease || Date.now() - last.atMs < backupAgeMsMax, `the schedule has stopped:\n${table}`);
+  assert.ok(Date.now() - last.atMs < backupAgeMsMax, `the schedule has stopped:\n${table}`);
   return last;
 }
