@@ -39,7 +39,7 @@ export interface Alert {
 export interface Ledger {
   /** Advances by the sender's monotonic time, and between senders as `LedgerClock` describes. */
   readonly timeMs: number;
-  /** The sender's wall clock at `timeMs`. Senders up to release 0.7 drop this and `checkedMs`, so neither is ever outdated. */
+  /** The sender's wall clock at `timeMs`. A record of release 0.7 or earlier lacks this and `checkedMs`. */
   readonly wallMs?: number | undefined;
   /** When the whole cluster was last checked. */
   readonly checkedMs?: number | undefined;

@@ -117,7 +117,7 @@ function operationWarnings(view: View): readonly Warning[] {
   const { holderIdentity = '', renewTime, leaseDurationSeconds = 0 } = lease?.spec ?? {};
   const isHeld = secondsSince(view, renewTime) < leaseDurationSeconds;
   const recorded = unfinishedOperationsIn(lease);
-  // Release 0.5 kept the journal on one machine, which may be gone.
+  // A restored backup has no journal.
   const stopped = (view.list(resourceTypes.nodes) ?? [])
     .flatMap(({ metadata: { name, annotations } }) => (annotations?.[operationAnnotations.retired] === undefined ? [] : name))
     .filter((node) => !recorded.some(({ name }) => name === `retire ${node}` || name === `replace ${node}`))

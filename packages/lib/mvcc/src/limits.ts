@@ -4,8 +4,7 @@
 export const txnOpsMax = 128;
 
 /**
- * Maximum deletes in a transaction, at all depths together. A member of release 0.6 overflows its stack when it
- * applies about twice as many, so they must never reach the log.
+ * Maximum deletes in a transaction, at all depths together. Keeps each apply short.
  */
 export const txnDeletesMax = 60_000;
 

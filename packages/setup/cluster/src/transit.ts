@@ -21,15 +21,10 @@ export async function removeAbandonedArchives({ root, data }: Pick<StateDir, 'ro
     for (const name of await namesIn(directory)) {
       const [, pid, startTicks, bootId] = /^transit_(\d+)_(\d+)_([^_]+)_/.exec(name) ?? [];
       const isAbandoned = bootId !== undefined && !isAlive({ pid: Number(pid), startTicks: Number(startTicks), bootId });
-      if (isAbandoned || name === 'moving-volume.tar') await remove(directory, name); // That file is from release 0.6.
+      if (isAbandoned) await remove(directory, name);
     }
   }
-  if (scratch !== undefined) await remove(scratch, 'restore.partial');
 
-  for (const name of await namesIn(root)) {
-    const [, pid] = /^restore-(?:volumes|namespace)\.(\d+)\.partial$/.exec(name) ?? []; // These are from release 0.6 too.
-    const isAbandoned = pid !== undefined && identify(Number(pid)) === undefined;
-    // `restore.partial` cannot be in use, because a backup is prepared only before there is a cluster.
-    if (isAbandoned || name === 'restore.partial') await remove(root, name);
-  }
+  // `restore.partial` cannot be in use, because a backup is prepared only before there is a cluster.
+  for (const directory of scratch === undefined ? [root] : [root, scratch]) await remove(directory, 'restore.partial');
 }

@@ -61,7 +61,6 @@ export class ClusterJournal implements Journal {
       if (this.#clock.monotonicMs() - this.#state.sinceMs < lockMs) return wait(`the lock of an earlier command (${rival})`);
     }
 
-    // Release 0.6 reads the host from the start of this text.
     const holder = `${this.#host}, process ${this.#pid}: ${command}`;
     // Two commands can both read a free or expired Lease. Each writes with the version that it read, so the second
     // gets a conflict, and sees the first as its rival when it tries again.

@@ -37,7 +37,6 @@ export {
   printPlan,
   refuse,
   runController,
-  unknownStep,
   wait,
 } from './runner.js';
 export { belongingsOf, type MachineIdentity, type NamedMember, type NameFacts, successorOf } from './succession.js';

@@ -21,7 +21,7 @@ test("a resumed operation continues with what is left of its machine, but not wi
   assert.deepEqual([resume('new'), resume(undefined, 'new'), resume('old', 'new')], ['refuse', 'refuse', 'refuse']);
 });
 
-test('an operation of release 0.6 that had given up its machine does not continue with a new Node', () => {
+test('an operation without a recorded subject that had given up its machine does not continue with a new Node', () => {
   const resume = (step: string, annotations = {}) =>
     new OperationSubject('cp1').confirm(facts('any', 'any', annotations), { ...entry, step })?.kind;
   assert.equal(resume('delete-node'), 'refuse');

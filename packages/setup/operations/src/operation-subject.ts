@@ -37,7 +37,7 @@ export class OperationSubject {
     const memberParts = members.filter((member) => member.name === name).map(({ id, address }) => `member/${id ?? address}`);
     const observed = node === undefined ? memberParts : [`node/${node.metadata.uid}`, ...memberParts];
 
-    // Release 0.6 recorded only the step. If it was one of the last, a Node that is not retired is a new machine's.
+    // A stored entry may have only its step. If that is one of the last, a Node that is not retired is a new machine's.
     const isAtFinalStep = finalSteps.includes(unfinished?.step ?? '');
     this.#parts ??= unfinished?.subject ?? (isAtFinalStep ? memberParts : observed);
 

@@ -119,19 +119,6 @@ test("nothing is planned until a killed command's lock has expired", async () =>
   );
 });
 
-test('a resumed operation gets its own first entry, with the subject of a later one', async (t) => {
-  const subject = ['node/1'];
-  const { run } = setUp([
-    entry('other', { subject: ['node/2'] }),
-    entry('move', { step: 'unknown' }),
-    entry('move'),
-    entry('move', { subject }),
-  ]);
-  const next = t.mock.fn(planner());
-  await run(next);
-  assert.deepEqual(next.mock.calls[0]?.arguments, [entry('move', { step: 'unknown', subject })]);
-});
-
 test("a new operation does not resume another's entry", async (t) => {
   const next = t.mock.fn(planner());
   await setUp([entry('other')]).run(next);

@@ -7,9 +7,6 @@ import { pollDelayMs, stepWaitMs, waitMsMax } from './limits.js';
 export type Wait = { readonly kind: 'wait'; readonly reason: string };
 export type Refusal = { readonly kind: 'refuse'; readonly reason: string; readonly fix: string };
 
-/** The step of an operation that release 0.5 left unfinished. */
-export const unknownStep = 'unknown';
-
 export const wait = (reason: string): Wait => ({ kind: 'wait', reason });
 export const refuse = (reason: string, fix: string): Refusal => ({ kind: 'refuse', reason, fix });
 
@@ -110,12 +107,12 @@ export function callOff(
   return withLock('flotilla cancel', context, async (recorded, lost) => {
     const all = [...recorded, ...(await observed())];
     // One operation may be both recorded and observed. Its first entry counts.
-    const entries = all.filter((entry) => entry === all.find(({ name }) => name === entry.name));
+    const entries = all.filter((entry) => entry === entryNamed(all, entry.name));
     const signal = AbortSignal.any([context.signal, lost]);
 
     const reasons: string[] = [];
     for (const entry of entries) {
-      const subject = { parts: entryNamed(all, entry.name)?.subject };
+      const subject = { parts: entry.subject };
       try {
         await drive({ ...entry, subject }, () => undoOf(entry)(entry), { ...context, signal });
         context.print(`[cancel] Called off "${entry.command}"`);
@@ -237,13 +234,8 @@ async function poll({ clock, signal, progress }: Context, withinMs: number, atte
   await waitFor('the cluster', check, { clock, signal, deadline, delayMs: pollDelayMs, progress });
 }
 
-/**
- * Release 0.5 may have left an entry on this machine beside the cluster's entry of the same name. The local one comes first
- * and has no subject, so the subject is taken from the other.
- */
 function entryNamed(entries: readonly UnfinishedOperation[], name: string): UnfinishedOperation | undefined {
-  const [first, ...later] = entries.filter((entry) => entry.name === name);
-  return first && { ...first, subject: first.subject ?? later.find(({ subject }) => subject !== undefined)?.subject };
+  return entries.find((entry) => entry.name === name);
 }
 
 function accepted(plan: Plan): Exclude<Plan, Refusal> {

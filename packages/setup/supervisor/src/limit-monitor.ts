@@ -1,5 +1,5 @@
 import { type Clock, hasCode, type Logger, sleepUnlessAborted } from '@flotilla/base';
-import { logKeeperPid } from '@flotilla/runtimes/builtin';
+import { runningLogKeeper } from '@flotilla/runtimes/builtin';
 import { kernelLimitChecks } from './limits.js';
 import type { ManagedProcess } from './processes/managed-process.js';
 import { type KernelLimit, limitClause, reachedFileLimit, reachedHostLimits, tryUserLimits } from './system/kernel-limits.js';
@@ -55,7 +55,7 @@ export class LimitMonitor {
 }
 
 function limitsOf({ spec: { name, host, podsRootDir }, pid }: Monitored): readonly (KernelLimit & { readonly host: string })[] {
-  const keeper = podsRootDir === undefined ? undefined : logKeeperPid(podsRootDir);
+  const keeper = podsRootDir === undefined ? undefined : runningLogKeeper(podsRootDir)?.pid;
   return [
     ...(pid === undefined ? [] : reachedFileLimit(name, pid)),
     ...(keeper === undefined ? [] : reachedFileLimit('the log keeper', keeper)),

@@ -21,7 +21,7 @@ function advice(report: object | undefined, isReady = true, kubeletVersion = 'v1
 
 test('a machine that lacks a change is named, with the reason', () => {
   assert.match(advice({ revision: 1 }, false), /Start n1/);
-  assert.match(advice(undefined), /Upgrade n1/);
+  assert.match(advice(undefined), /Wait a minute/);
   assert.match(advice({ revision: 1, failure: { revision: 2, message: 'bad value' } }), /settings: bad value/);
 });
 

@@ -24,7 +24,6 @@ export function settingsWarnings(view: View): readonly { reason: string; subject
       return { ...warning, cause: `${warning.cause}: ${report.failure.message}`, fix };
     }
     if (!conditionOf(node, 'Ready', 'True')) return { ...warning, fix: `Start ${name}. It then applies them.` };
-    if (report === undefined) return { ...warning, fix: `Upgrade ${name}. It then applies them.` };
     return {
       ...warning,
       fix: `Wait a minute. If this stays, read /var/lib/flotilla/logs/supervisor.log or the journal on ${name}.`,

@@ -138,7 +138,6 @@ function peersOf(member: Member<MvccStore>): readonly ClusterMember[] {
 
 interface HashRequest {
   readonly revision: number;
-  /** Releases up to 0.7 ignore it, and hash for each request. */
   readonly roundId?: string | undefined;
   readonly timeoutMs: number;
 }

@@ -3,7 +3,7 @@ import { socketLookup } from '@flotilla/system';
 import { WebSocket } from 'ws';
 import { dialTimeoutMs, peerFrameBytesMax } from '../limits.js';
 import type { Hello } from '../membership/hello.js';
-import { helloHeader, helloOf, identityHeaders } from './peer-identity.js';
+import { helloOf, identityHeaders } from './peer-identity.js';
 
 /** The peer has refused the connection. */
 export class RefusedError extends Error {
@@ -20,24 +20,12 @@ export class RefusedError extends Error {
   }
 }
 
-export interface PeerConnection {
-  readonly socket: WebSocket;
-  /** False if the peer's release takes a text frame for a damaged message. */
-  readonly readsHellos: boolean;
-}
-
 /**
  * Connects to another member.
  * @param path `/raft/stream` or `/raft/snapshot`
  * @throws RefusedError with the peer's message; the error of the connection
  */
-export function dialPeer(
-  url: string,
-  path: string,
-  to: bigint,
-  self: Hello,
-  tls: ReloadingTls | undefined,
-): Promise<PeerConnection> {
+export function dialPeer(url: string, path: string, to: bigint, self: Hello, tls: ReloadingTls | undefined): Promise<WebSocket> {
   const socket = new WebSocket(`${url.replace(/^http/, 'ws').replace(/\/$/, '')}${path}`, {
     headers: identityHeaders(self, to),
     lookup: socketLookup,
@@ -51,7 +39,7 @@ export function dialPeer(
   });
 
   return new Promise((resolve, reject) => {
-    socket.once('upgrade', ({ headers }) => socket.once('open', () => resolve({ socket, readsHellos: helloHeader in headers })));
+    socket.once('open', () => resolve(socket));
     socket.once('error', reject);
     socket.once('unexpected-response', (_request, response) => {
       let text = '';

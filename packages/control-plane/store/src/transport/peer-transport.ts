@@ -85,7 +85,7 @@ export class PeerTransport implements Transport {
   async openSnapshotStream(to: bigint): Promise<SnapshotStream> {
     const [url] = this.#peers.get(to)?.urls ?? [];
     if (url === undefined) throw new Error('unknown member');
-    const { socket } = await dialPeer(url, '/raft/snapshot', to, this.#events.guard.hello(), this.#options.tls);
+    const socket = await dialPeer(url, '/raft/snapshot', to, this.#events.guard.hello(), this.#options.tls);
     return new SocketStream(socket);
   }
 

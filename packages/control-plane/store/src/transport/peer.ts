@@ -4,7 +4,7 @@ import type { WebSocket } from 'ws';
 import { dialBackoff, peerBatchBytesTarget, peerQueueBytesMax } from '../limits.js';
 import { formatId } from '../membership/ids.js';
 import { watchLiveness, watchProgress } from './liveness.js';
-import { dialPeer, type PeerConnection, RefusedError } from './peer-dialer.js';
+import { dialPeer, RefusedError } from './peer-dialer.js';
 import type { TransportEvents } from './transport.js';
 
 export interface PeerOptions {
@@ -25,7 +25,6 @@ export class Peer {
   /** Resolves when the first attempt to connect has ended. */
   readonly dialed: Promise<void>;
   #socket: WebSocket | undefined;
-  #readsHellos = false;
   #cancelRedial: Cancel | undefined;
   #failures = 0;
   #closed = false;
@@ -65,7 +64,7 @@ export class Peer {
   }
 
   announce(): void {
-    if (this.#readsHellos) this.#socket?.send(JSON.stringify(this.#options.events.guard.hello()));
+    this.#socket?.send(JSON.stringify(this.#options.events.guard.hello()));
   }
 
   /** Skips the remaining backoff. Called when the peer is known to be up. */
@@ -99,7 +98,7 @@ export class Peer {
     );
   }
 
-  #connected({ socket, readsHellos }: PeerConnection, url: string): void {
+  #connected(socket: WebSocket, url: string): void {
     socket.on('error', () => socket.terminate());
     socket.on('close', () => this.#disconnected());
     if (this.#closed) {
@@ -107,7 +106,6 @@ export class Peer {
       return;
     }
     this.#socket = socket;
-    this.#readsHellos = readsHellos;
     this.announce(); // the hello may have changed during the handshake
     watchLiveness(socket, this.#options.clock);
     watchProgress(socket, () => this.#options.events.onProgress(this.id, 'to'));

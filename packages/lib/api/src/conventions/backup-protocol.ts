@@ -66,7 +66,7 @@ export interface VolumeNote {
   readonly isLongPause?: boolean;
 }
 
-/** In the request that begins an upload. Kubelets before 0.7 ignore them. */
+/** In the request that begins an upload. */
 export interface VolumeUploadOptions {
   /** What the extracted archive occupies. The status is 507 if that does not fit. */
   readonly size?: DiskSpace | undefined;
@@ -80,6 +80,6 @@ export interface VolumeUploadOptions {
 /** The kubelet's response once it has restored a volume. */
 export interface RestoredVolume {
   readonly path: string;
-  /** The files that the node could not create as they were. Older kubelets omit it. */
+  /** The files that the node could not create as they were. */
   readonly changes?: readonly string[];
 }

@@ -9,7 +9,7 @@ export const operationLease = { name: 'flotilla-operations', namespace: 'kube-sy
 export const operationAnnotations = {
   /** On the Lease: `UnfinishedOperation[]`, as JSON. */
   unfinished: 'flotilla.local/unfinished-operations',
-  /** On the Lease: the host on which its holder runs. Release 0.6 removes it. */
+  /** On the Lease: the host on which its holder runs. */
   holderHost: 'flotilla.local/holder-host',
   /** On a Node: marks the cordon that `flotilla retire` has set or found. */
   retiring: 'flotilla.local/retiring',
@@ -37,7 +37,7 @@ export interface UnfinishedOperation {
 
 export interface VolumeMove {
   readonly from: string;
-  /** Absent if release 0.5 began the move. */
+  /** Absent in a move that release 0.5 has stored. */
   readonly to?: string;
   /** Identifies the run of `flotilla retire` that may complete the move. */
   readonly run?: string;
@@ -67,7 +67,6 @@ export function unfinishedOperationsIn(lease: Annotated | null | undefined): rea
 
 /** The move that keeps pods from using a PersistentVolume, if any. */
 export function moveOf(volume: Annotated): VolumeMove | undefined {
-  // Release 0.5 leaves only this text.
   const [, from] = /^"flotilla retire (\S+)"/.exec(volume.metadata.annotations?.[backupAnnotations.restorePending] ?? '') ?? [];
   return from === undefined ? undefined : { ...jsonAnnotation<VolumeMove>(volume, operationAnnotations.move), from };
 }

@@ -29,7 +29,7 @@ export interface SettingsReport {
   readonly values: Readonly<Record<string, unknown>>;
 }
 
-/** Undefined for a machine of an earlier release, another kubelet, or a damaged annotation. */
+/** Undefined for a machine that has not reported yet, another kubelet, or a damaged annotation. */
 export function settingsReportOf(node: Parameters<typeof jsonAnnotation>[0]): SettingsReport | undefined {
   const report = jsonAnnotation<SettingsReport | null>(node, settingsAnnotations.report);
   if (typeof report?.revision !== 'number' || !(report.values instanceof Object)) return undefined;

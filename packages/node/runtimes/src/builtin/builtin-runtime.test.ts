@@ -1,8 +1,7 @@
 // @test tier=all process=own
 
 import assert from 'node:assert/strict';
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, open, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -10,7 +9,6 @@ import { systemClock } from '@flotilla/process';
 import { feature, program, until } from '@flotilla/testing';
 import { identify, isAlive } from '../local/proc.js';
 import { readMounts } from '../mount-table.js';
-import { StopDeadline } from '../runtime.js';
 import { stopAllContainers } from '../stop-all.js';
 import { logTexts, pod, run, shell, untilLog, untilState } from '../testing/runtime-contract.js';
 import { cgroupNameOf, removeCgroups } from './cgroups.js';
@@ -213,33 +211,3 @@ test(
   cgroups,
   feature('hybrid cgroups', existsSync(join(unified, 'cgroup.procs'))),
 );
-
-test('adopts a running container that an older release started without an OCI bundle', async (subject, t) => {
-  const sandbox = await subject.runtime.runPodSandbox(pod('a'));
-  const main = spawn('sleep', ['600'], { stdio: 'ignore' });
-  t.after(() => main.kill('SIGKILL'));
-  const dir = join(subject.dir, 'runtimes/builtin/containers/old');
-  const record = {
-    id: 'old',
-    sandboxId: sandbox.id,
-    podUid: 'uid-a',
-    argv: ['/bin/sh', 'enter.sh', dir],
-    env: {},
-    logPath: join(subject.dir, '0.log'),
-  };
-  const files = {
-    started: await readFile(`/proc/${main.pid}/stat`),
-    parent: "cgroup=''\n",
-    launch: 'inside() { enter=$1; shift 2; exec $enter "$@"; }\n',
-    'shim.json': JSON.stringify(identify(main.pid ?? 0)),
-    'spec.json': JSON.stringify(record),
-  };
-  await mkdir(dir);
-  for (const [name, content] of Object.entries(files)) await writeFile(join(dir, name), content);
-  const runtime = await subject.reopen();
-  assert.equal((await runtime.containerStatus('old'))?.state, 'CONTAINER_RUNNING');
-  assert.equal((await runtime.execSync('old', ['echo', 'a  b'], 20_000)).stdout, 'a  b\n');
-  const exited = once(main, 'exit');
-  await runtime.stopContainer('old', new StopDeadline(systemClock.monotonicMs() + 20_000));
-  assert.deepEqual(await exited, [null, 'SIGTERM']);
-});

@@ -14,33 +14,17 @@ import { launchFile } from './launch-scripts.js';
 import { OciEngine } from './oci/oci-engine.js';
 import { rootfsName, stagedName } from './oci/spec.js';
 import { imageMountPoints } from './prepare/image-mounts.js';
-import { programEnvironment, runProgram } from './run-program.js';
+import { runProgram } from './run-program.js';
 
 type EngineChoice = ContainerRecord['engine'];
 
 /**
- * Handles a running container that an older release started without an OCI bundle. Exec uses the shell
- * functions in that container's directory.
- */
-const adoptedEngine: Engine = {
-  ...fallbackEngine,
-  exec({ dir, process: main }, command, tty) {
-    const script = '. ./parent; for group in $cgroup; do echo 0 >"$group/cgroup.procs"; done; . ./launch; inside "$@"';
-    const enter = `nsenter --target ${main?.pid} --mount --uts --ipc --net --pid --cgroup --root --wd -- `;
-    return {
-      argv: ['/bin/sh', '-c', script, 'sh', enter, tty ? 'TERM=xterm' : '', ...command],
-      cwd: dir,
-      env: programEnvironment(),
-    };
-  },
-};
-
-/**
  * Returns the engine (runc, crun or the util-linux fallback) that a container's record names. A container
  * keeps it even if the node now uses another.
+ * @throws Error for a record of release 0.2, which names none
  */
 export function engineOf(choice: EngineChoice): Engine {
-  if (choice === undefined) return adoptedEngine;
+  if (choice === undefined) throw new Error('release 0.2 started this container; delete its pod, so that a new one starts');
   return choice === 'fallback' ? fallbackEngine : new OciEngine(choice);
 }
 

@@ -22,10 +22,10 @@ interface Keeper extends ProcessIdentity {
   readonly version?: string;
 }
 
-/** The PID of the log keeper of a kubelet in this PID namespace, if one runs. */
-export function logKeeperPid(rootDir: string): number | undefined {
+/** The log keeper of a kubelet in this PID namespace, if one runs. */
+export function runningLogKeeper(rootDir: string): Keeper | undefined {
   const keeper = readJson<Keeper>(runtimeDir(rootDir, 'builtin'), file);
-  return keeper !== undefined && isAlive(keeper) ? keeper.pid : undefined;
+  return keeper !== undefined && isAlive(keeper) ? keeper : undefined;
 }
 
 /**
@@ -89,8 +89,8 @@ export class LogKeeperProcess {
     if (isCheckDue && this.#hangsAtStart(pid)) {
       this.#log.warn({ pid }, 'the log keeper hangs at its start, as it can at a PID limit; replacing it');
       signalQuietly(pid, 'SIGKILL');
-    } else if (version !== undefined && version !== flotillaVersion) {
-      // It would lack this release's fixes. One from before 0.7 stays, because it would exit without writing what it has read.
+    } else if (version !== flotillaVersion) {
+      // It would lack this release's fixes.
       signalQuietly(pid, 'SIGTERM');
     }
   }

@@ -130,9 +130,9 @@ test('a log keeper that is replaced during a flood loses no output, not even an 
   assert.ok(output('stdout') === expected, 'the log differs from what the container printed');
 });
 
-test('a log keeper is replaced only if it hangs at its start, or is of another release that can hand over', async (t) => {
+test('a log keeper is replaced only if it hangs at its start, or is of another release', async (t) => {
   const { root, pid } = await startKeeper(t);
-  const signalsTo = (keeperPid: number, version: string | undefined) => {
+  const signalsTo = (keeperPid: number, version: string) => {
     writeJson(root, 'keeper.json', { ...identify(keeperPid), version });
     const { mock } = t.mock.method(process, 'kill', () => true);
     const clock = new ManualClock();
@@ -143,7 +143,6 @@ test('a log keeper is replaced only if it hangs at its start, or is of another r
     return [...signals];
   };
   assert.deepEqual(signalsTo(pid, flotillaVersion), []);
-  assert.deepEqual(signalsTo(pid, undefined), []);
   assert.deepEqual(signalsTo(pid, '99.0.0'), ['SIGTERM']);
   const hung = spawn('sleep', ['600']);
   t.after(() => hung.kill());

@@ -14,10 +14,9 @@ const processFile = 'process.json';
 export function readStarted(dir: string): StartedRecord | undefined {
   const file = readLine(join(dir, pidFile));
   if (file === undefined) {
-    // A container started by an older release has a copy of /proc/<pid>/stat in `started` instead of a PID
-    // file.
-    const adopted = readLine(join(dir, 'started'));
-    return adopted && { container: identityOf(adopted.text), startedAtMs: adopted.atMs };
+    // Release 0.2 stored a copy of /proc/<pid>/stat in `started` instead. Without it, a completed container would count as failed.
+    const stat = readLine(join(dir, 'started'));
+    return stat && { container: identityOf(stat.text), startedAtMs: stat.atMs };
   }
   const known = readJson<StartedRecord>(dir, processFile);
   if (known !== undefined) return known;

@@ -70,7 +70,7 @@ export async function sendBlobs(
       let unsentBytes = missing.reduce((sum, [, file]) => sum + statSync(file).size, 0);
       for (const [digest, file] of missing) {
         const content = createReadStream(file, { highWaterMark: uploadChunkBytes });
-        await store.send(digest, whileRoomOn(client, { node: store.node, disk: 'images', bytes: unsentBytes }, content));
+        await store.send(digest, whileRoomOn(client, { node: store.node, bytes: unsentBytes }, content));
         unsentBytes -= statSync(file).size;
       }
       return store.node;

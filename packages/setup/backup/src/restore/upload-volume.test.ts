@@ -8,26 +8,17 @@ import { silentReporter, temporaryDirectory } from '../testing/fixtures.js';
 import { NoRoomError } from '../write-guard.js';
 import { uploadVolume } from './upload-volume.js';
 
-const fs = { capacityBytes: 2 ** 40, availableBytes: 2 ** 40, inodes: 0, inodesFree: 0 };
-const oldKubelet = { room: undefined, plan: () => [], summary: () => ({ node: { fs } }) };
-
 /** @returns the requests that change the node */
 async function upload(t: TestContext, options = {}, routes = {}) {
   const file = join(temporaryDirectory(t), 'volume.tar');
   writeFileSync(file, 'data');
   const client = new FakeClient();
-  Object.assign(client.routes, { DELETE() {} }, routes);
+  Object.assign(client.routes, routes);
   const volume = { node: 'n', name: 'pv', file, sha256: 'sum', size: { bytes: 4, files: 1 }, ...options };
   assert.equal((await uploadVolume(client as never, volume, silentReporter)).path, '/on/n');
-  const changes = client.kubeletRequests.filter(({ route }) => !(route in oldKubelet));
+  const changes = client.kubeletRequests;
   return { first: changes[0], routes: changes.map(({ route }) => route).join(' ') };
 }
-
-test('a directory is deleted ahead of its replacement only if the kubelet cannot replace it', async (t) => {
-  assert.equal((await upload(t, { existing: 'replace' })).routes, 'begin append commit');
-  assert.equal((await upload(t, {}, oldKubelet)).routes, 'begin append commit');
-  assert.equal((await upload(t, { existing: 'replace' }, oldKubelet)).routes, 'DELETE begin append commit');
-});
 
 test('a volume that the node already has is not sent again', async (t) => {
   assert.equal((await upload(t, {}, { begin: () => ({ path: '/on/n' }) })).routes, 'begin');

@@ -1,10 +1,9 @@
 import { createReadStream } from 'node:fs';
-import { type DiskSpace, ignoreNotFound, type RestoredVolume, StatusError, type VolumeUploadOptions } from '@flotilla/api';
+import { type DiskSpace, type RestoredVolume, StatusError, type VolumeUploadOptions } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { kubeletPath } from '../access/nodes.js';
 import { cancelUploadMs, uploadChunkBytes } from '../limits.js';
 import { printable, type Reporter, reportBytes } from '../reporter.js';
-import { nodeRoom, requireSpare, whileRoomOn } from '../room/node-room.js';
 import { NoRoomError } from '../write-guard.js';
 
 interface Upload extends VolumeUploadOptions {
@@ -42,9 +41,9 @@ function pathOf({ node, name, part }: Target, step: string): string {
   return kubeletPath(node, part === 'base' ? 'volumeBases' : 'volumeRestores', name, step);
 }
 
-/** Deletes an unfinished upload. Kubelets before 0.7 lack the route, and wait for it to expire. */
+/** Deletes an unfinished upload. */
 export async function cancelUpload(client: ApiClient, target: Target, signal?: AbortSignal): Promise<void> {
-  await client.request({ method: 'POST', path: pathOf(target, 'cancel'), body: {}, signal }).catch(ignoreNotFound);
+  await client.request({ method: 'POST', path: pathOf(target, 'cancel'), body: {}, signal });
 }
 
 /** Deletes a volume's directory on a node, and an unfinished upload of it. */
@@ -58,19 +57,12 @@ async function send(client: ApiClient, upload: Upload, reporter: Reporter): Prom
   const post = (step: string, body: unknown, contentType = 'application/json') =>
     client.request<Partial<RestoredVolume>>({ method: 'POST', path: pathOf(upload, step), body, contentType, signal });
 
-  const { isOldKubelet, volumes: disk } = await nodeRoom(client, node);
   await confirmLock?.();
-  if (isOldKubelet && existing !== undefined) {
-    // An old kubelet cannot replace a directory, so that is deleted first. The new data is then only in the archive on this machine.
-    requireSpare(node, size, disk.spare);
-    await discardVolume(client, node, name);
-  }
 
   // The kubelet responds with the path once the directory is complete, which it may be from an earlier run.
   let response = await post('begin', { sha256, size, existing, ...(part === 'rest' && { isIncremental: true }) });
   if (response.path === undefined) {
-    const content = createReadStream(file, { highWaterMark: uploadChunkBytes });
-    const chunks = isOldKubelet ? whileRoomOn(client, { node, disk: 'volumes', bytes: size.bytes }, content) : content;
+    const chunks = createReadStream(file, { highWaterMark: uploadChunkBytes });
     for await (const chunk of reportBytes(chunks, `Copying volume ${name} to ${node}`, reporter))
       await post('append', chunk, 'application/octet-stream');
     // While this command was suspended, another may have moved the volume here and started its pods.

@@ -94,9 +94,8 @@ test('a prepared backup has a warning only if it leaves the node no room', requi
 test('the archives of a killed command are deleted, and those of a running one stay', async (t) => {
   const state = new StateDir(temporaryDirectory(t));
   await withTransit({ state, saved: {} } as ControlPlane, async (directory) => {
-    for (const name of [`transit_${process.pid}_1_earlier-boot_x`, 'moving-volume.tar', 'node'])
-      mkdirSync(join(state.data, name));
-    for (const name of ['restore.partial', 'restore-volumes.99999999.partial', 'restore']) mkdirSync(join(state.root, name));
+    for (const name of [`transit_${process.pid}_1_earlier-boot_x`, 'node']) mkdirSync(join(state.data, name));
+    for (const name of ['restore.partial', 'restore']) mkdirSync(join(state.root, name));
     await removeAbandonedArchives(state);
     assert.deepEqual(readdirSync(state.data), ['node', basename(directory)]);
     assert.deepEqual(readdirSync(state.root), ['data', 'restore']);
@@ -125,30 +124,10 @@ function uploadOf(t: TestContext) {
 const uploadRoutes = { begin() {}, append() {}, commit: () => ({ path: '/pv' }), DELETE() {} };
 
 test('a command that loses its lock during an upload replaces nothing, and deletes the upload', async (t) => {
-  const { client, calls } = kubelets({ ...uploadRoutes, room: () => roomOf(0), cancel() {} });
+  const { client, calls } = kubelets({ ...uploadRoutes, cancel() {} });
   const confirmLock = async () => assert.ok(!calls.includes('append'), 'taken over');
   await assert.rejects(uploadVolume(client, { ...uploadOf(t), confirmLock }, silentReporter), /taken over/);
-  assert.deepEqual(calls, ['room', 'begin', 'append', 'cancel']);
-});
-
-test('a kubelet of release 0.6 gets a volume only if its statistics show room', async (t) => {
-  const fs = { capacityBytes: 100 * mebibyte, availableBytes: 21 * mebibyte, inodes: 0, inodesFree: 0 };
-  const { client, calls } = kubelets({ ...uploadRoutes, plan: () => [], summary: () => ({ node: { fs } }) });
-  await assert.rejects(uploadVolume(client, uploadOf(t), silentReporter), /no room on n: it needs 4 MiB more/);
-  assert.ok(!calls.includes('DELETE'));
-  fs.availableBytes = 25 * mebibyte;
-  assert.equal((await uploadVolume(client, uploadOf(t), silentReporter)).path, '/pv');
-});
-
-test('a local cluster of release 0.6 gets a volume on a disk that is 90 % full', async (t) => {
-  const fs = { capacityBytes: 1_000 * mebibyte, availableBytes: 100 * mebibyte, inodes: 0, inodesFree: 0 };
-  const upload = (evictionHard: object) => {
-    const configz = () => ({ kubeletconfig: { evictionHard } });
-    const { client } = kubelets({ ...uploadRoutes, plan: () => [], summary: () => ({ node: { fs } }), configz });
-    return uploadVolume(client, uploadOf(t), silentReporter);
-  };
-  assert.equal((await upload({ 'memory.available': '100Mi' })).path, '/pv');
-  await assert.rejects(upload({ 'imagefs.available': '15%' }), NoRoomError);
+  assert.deepEqual(calls, ['begin', 'append', 'cancel']);
 });
 
 test('a restored volume keeps its new name across a crash, until it is in use', (t) => {

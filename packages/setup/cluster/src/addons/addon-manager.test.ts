@@ -204,7 +204,7 @@ test("the built-in DNS endpoints are removed while kube-dns selects the user's p
   await isGone('kube-dns-x');
 });
 
-test('on upgraded machines, DNS moves to nodes after the last control plane, and gateways and their Secrets after the opt-in', async (t) => {
+test('on upgraded machines, DNS runs on nodes, and gateways and their Secrets after the opt-in', async (t) => {
   const settings = { controlPlaneEndpoint: '10.0.0.1:6443', podSubnet: '10.244.0.0/16', serviceSubnet: '10.96.0.0/16' };
   const machine: Machine = {
     host: { name: 'cp1', address: '10.0.0.1' },
@@ -223,9 +223,9 @@ test('on upgraded machines, DNS moves to nodes after the last control plane, and
     const status = { addresses: [{ type: 'InternalIP', address: `10.0.0.${host}` }], nodeInfo: { kubeletVersion } };
     await nodes.updateStatus({ ...(await nodes.get(`h${host}`)), status } as never);
   };
-  const current = 'v1.36.3+flotilla.0.5.0';
+  const current = 'v1.36.3+flotilla.0.9.0';
   for (const [host, version] of [
-    [2, 'v1.36.3+flotilla'],
+    [2, current],
     [3, 'v1.36.3'],
     [4, current],
     [5, current],
@@ -258,9 +258,6 @@ test('on upgraded machines, DNS moves to nodes after the last control plane, and
       );
     });
   addManager();
-  await becomes(['10.0.0.1', '10.0.0.2']);
-  assert.doesNotMatch(JSON.stringify(await slices.get('kube-dns', { namespace })), /nodeName/, 'release 0.4 would remove it');
-  await report(2, current);
   await becomes(['10.0.0.2', '10.0.0.4', '10.0.0.5']);
   await becomes(['10.0.0.1', '10.0.0.2'], 'gateway');
   await grantedTo('h2');

@@ -10,7 +10,7 @@ import {
 } from '@flotilla/api';
 import { type Clock, compareText } from '@flotilla/base';
 import type { InformerFactory } from '@flotilla/client';
-import { flotillaVersionIn, isOlderVersion } from '@flotilla/process';
+import { flotillaVersionIn } from '@flotilla/process';
 import { formerNetwork, networkKey, networkOfNode, parseNetworkSettings } from '@flotilla/system';
 import { type AddonName, disabledAddonsKey, hasAddon, storedDisabledAddons } from '../topology/addon-names.js';
 import type { Cluster } from '../topology/cluster.js';
@@ -37,20 +37,14 @@ interface Hosts {
   fixed(name: AddonName): readonly Member[];
   /** The nodes that can run add-ons, oldest first. */
   candidates(): readonly Candidate[];
-  /** Whether a control plane runs a release whose add-on manager would undo the placement on nodes. */
-  hasOlderManager(): boolean;
   dnsPort(): number;
   onChange?(listener: () => void): void;
 }
 
-/** The first release whose nodes run add-ons. */
-const firstRelease = '0.5.0';
-
 export function watchPlacement(hosts: Hosts, informers: InformerFactory, clock: Clock): Placement {
   const namespaces = informers.informer(resourceTypes.namespaces, { fieldSelector: `metadata.name=${addonNamespace}` });
   const slices = informers.informer(resourceTypes.endpointSlices, { namespace: addonNamespace });
-  const hasFixedGateways = () =>
-    hosts.hasOlderManager() || namespaces.list()[0]?.metadata.annotations?.[gatewayIdentity.legacyAnnotation] === 'true';
+  const hasFixedGateways = () => namespaces.list()[0]?.metadata.annotations?.[gatewayIdentity.legacyAnnotation] === 'true';
   return {
     isEnabled: hosts.isEnabled,
     hasFixedGateways,
@@ -67,7 +61,7 @@ export function watchPlacement(hosts: Hosts, informers: InformerFactory, clock: 
 
       // A slice has one DNS port. A node that is still on another port is omitted, and uses the other nodes' DNS servers.
       const hasDnsPort = ({ node }: Candidate) => networkOfNode(node).dnsPort === hosts.dnsPort();
-      if (name === 'dns' && !hosts.hasOlderManager()) return dnsNodes(hosts.candidates().filter(hasDnsPort));
+      if (name === 'dns') return dnsNodes(hosts.candidates().filter(hasDnsPort));
       return hosts.fixed(name).map(({ name: _, ...unnamed }) => unnamed);
     },
   };
@@ -83,7 +77,6 @@ export function configuredHosts(cluster: Cluster, informers: InformerFactory): H
       cluster.nodes
         .map((host) => ({ ...host, node: nodes.get(host.name), isControlPlane: false }))
         .filter(({ spare, node }) => spare !== true || node !== undefined),
-    hasOlderManager: () => false,
     dnsPort: () => formerNetwork.dnsPort,
   };
 }
@@ -126,7 +119,7 @@ export function joinedHosts(cluster: Cluster, informers: InformerFactory): Hosts
       const byAddress = new Map<string, Candidate>();
       for (const node of nodes.list().toSorted((a, b) => compareText(creationKey(a), creationKey(b)))) {
         const address = addressOf(node);
-        if (address === undefined || predatesPlacement(node) !== false) continue;
+        if (address === undefined || !runsAddons(node)) continue;
 
         // A machine that joined again under another name leaves a Node with its address behind. Of two Nodes with one
         // address, the older is kept, unless only the newer is ready.
@@ -140,7 +133,6 @@ export function joinedHosts(cluster: Cluster, informers: InformerFactory): Hosts
     },
     dnsPort: () =>
       parseNetworkSettings(settings.list()[0]?.data?.[networkKey])?.dnsPort ?? cluster.dnsPort ?? formerNetwork.dnsPort,
-    hasOlderManager: () => nodes.list().some((node) => isLabelledControlPlane(node) && predatesPlacement(node) === true),
   };
 }
 
@@ -155,11 +147,7 @@ function addressOf(node: Node): string | undefined {
   return internalAddresses(node).find(isUsable);
 }
 
-/**
- * Whether a node runs a release before `firstRelease`.
- * @returns undefined if the kubelet is not Flotilla's, or has not reported yet
- */
-function predatesPlacement({ status }: Node): boolean | undefined {
-  const version = flotillaVersionIn(status?.nodeInfo?.kubeletVersion ?? '');
-  return version === undefined ? undefined : isOlderVersion(version, firstRelease);
+/** False if the kubelet is not Flotilla's, or has not reported yet. */
+function runsAddons({ status }: Node): boolean {
+  return flotillaVersionIn(status?.nodeInfo?.kubeletVersion ?? '') !== undefined;
 }

@@ -3,16 +3,16 @@ import { join } from 'node:path';
 import type { UnfinishedOperation } from '@flotilla/api';
 import { ignoreCodes } from '@flotilla/base';
 import { identify, isAlive, type ProcessIdentity, type StateDir } from '@flotilla/cluster';
-import { type Journal, unknownStep } from '@flotilla/operations';
+import type { Journal } from '@flotilla/operations';
 import { ConfigError } from '@flotilla/process';
 import { isDiskFull, pathExists, writeFileAtomic } from '@flotilla/system';
 
-/** The format of `operation-NAME.json`. Release 0.5 reads it too, after an upgrade that was rolled back. */
+/** The format of `operation-NAME.json`. */
 interface Stored {
   readonly command: string;
   /** The last is the title of the current step. */
   readonly started: readonly string[];
-  /** Absent if release 0.5 wrote the file. */
+  /** Absent in a stopped directory of release 0.5. Planners observe what is left to do, so they do not need it. */
   readonly step?: string;
   readonly owner: ProcessIdentity | undefined;
   /** Whether the operation waits for this machine's supervisor to follow the cluster. */
@@ -33,7 +33,7 @@ function readEntry(state: StateDir, name: string): Entry | undefined {
     if (Array.isArray(stored?.started) && typeof stored.command === 'string') {
       // Release 0.5 called every retirement "retire", and named the node only in the command.
       const node = name === 'retire' ? ` ${stored.command.split(' ')[2]}` : '';
-      return { step: unknownStep, ...stored, name: name + node, title: stored.started.at(-1) ?? '', path };
+      return { step: '', ...stored, name: name + node, title: stored.started.at(-1) ?? '', path };
     }
   } catch (error) {
     if (!(error instanceof SyntaxError)) return ignoreCodes('ENOENT', 'ENOTDIR')(error);
@@ -52,11 +52,16 @@ export function isRunningElsewhere({ owner }: Stored): boolean {
   return owner !== undefined && owner.pid !== process.pid && isAlive(owner);
 }
 
-const unfinished = (state: StateDir) => readEntries(state).filter((entry) => entry.name !== marker && !isRunningElsewhere(entry));
+/** The operations on this machine alone that failed or were interrupted. */
+export function unfinishedEntries(state: StateDir): readonly UnfinishedOperation[] {
+  return readEntries(state).filter((entry) => entry.name !== marker && !isRunningElsewhere(entry));
+}
 
-/** A warning for each operation on this machine alone that failed or was interrupted. */
+/** A warning for each of `unfinishedEntries`. */
 export function unfinishedOperations(state: StateDir): readonly string[] {
-  return unfinished(state).map(({ command, title }) => `"${command}" stopped at the step "${title}"; run it again to finish`);
+  return unfinishedEntries(state).map(
+    ({ command, title }) => `"${command}" stopped at the step "${title}"; run it again to finish`,
+  );
 }
 
 /** @param cluster keeps the entries of an operation on the whole cluster */
@@ -68,7 +73,7 @@ export function machineJournal(state: StateDir, cluster: Journal | undefined, ne
 
   return {
     async read() {
-      return [...unfinished(state), ...((await cluster?.read()) ?? [])];
+      return [...((await cluster?.read()) ?? []), ...unfinishedEntries(state)];
     },
     async lock(command, onLost) {
       const rival = readEntries(state).find(isRunningElsewhere);

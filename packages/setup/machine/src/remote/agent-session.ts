@@ -48,8 +48,7 @@ export interface AgentSession {
   close(): Promise<void>;
 }
 
-/** @returns undefined if the host's release has no agent */
-export async function openAgent(shell: RemoteShell): Promise<AgentSession | undefined> {
+export async function openAgent(shell: RemoteShell): Promise<AgentSession> {
   const stream = new PassThrough();
   const waiting = new Map<number, (reply: Reply) => void>();
   const onLine = (line: string) => {
@@ -58,8 +57,7 @@ export async function openAgent(shell: RemoteShell): Promise<AgentSession | unde
     waiting.get(reply.id)?.(reply);
   };
 
-  // Earlier releases give no other sign than their help text.
-  const script = `case $(${flotilla} check-host --help 2>/dev/null </dev/null) in *check-host*) exec ${flotilla} check-host "\${1%% *}" ;; esac`;
+  const script = `exec ${flotilla} check-host "\${1%% *}"`;
   const exited = shell.run(script, { stream, onLine, passesSshClient: true }).then(() => undefined);
   const send = (name: keyof Methods, args: readonly unknown[]) => {
     const id = waiting.size;
@@ -69,7 +67,7 @@ export async function openAgent(shell: RemoteShell): Promise<AgentSession | unde
   };
 
   const greeting = await send('sshClient', []);
-  if (greeting === undefined) return undefined;
+  if (greeting === undefined) throw new ConfigError(`${shell.host.name}: failed to check the host: the connection ended`);
   const client = String(greeting.result);
 
   return {

@@ -1,3 +1,4 @@
+import { defined } from '@flotilla/base';
 import type { Machine } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
 import { standardCidrs } from '../config/standard-cidrs.js';
@@ -10,7 +11,7 @@ import type { HostState } from './host-states.js';
 import { plannedSettings } from './planned-settings.js';
 import { allOrEveryError, type RemoteMachines } from './remote-machines.js';
 
-type Agents = ReadonlyMap<RemoteHost, AgentSession | undefined>;
+type Agents = ReadonlyMap<RemoteHost, AgentSession>;
 
 /**
  * Runs the preflight checks of all hosts, and tests the ports between them.
@@ -23,7 +24,7 @@ export async function checkHosts(
   states: readonly HostState[],
   ignored: readonly string[],
 ): Promise<void> {
-  const agents = new Map<RemoteHost, AgentSession | undefined>();
+  const agents = new Map<RemoteHost, AgentSession>();
   const errors: string[] = [];
   try {
     for (const { host } of states) machines.report(host.name, '[check] Checking the host and its ports');
@@ -33,7 +34,7 @@ export async function checkHosts(
       else machines.warn(host, checkLine('WARNING', check));
     }
   } finally {
-    await Promise.allSettled([...agents.values()].map((agent) => agent?.close()));
+    await Promise.allSettled([...agents.values()].map((agent) => agent.close()));
   }
 
   if (errors.length > 0)
@@ -69,7 +70,7 @@ export async function findProblems(
   const hosts = states.map(
     (state): CheckedHost => ({
       ...state,
-      agent: agents.get(state.host),
+      agent: defined(agents.get(state.host), 'each host has an agent'),
       machine: state.role === 'store host' ? undefined : (state.saved?.machine ?? plannedMachine(state)),
     }),
   );
@@ -77,8 +78,6 @@ export async function findProblems(
   const clusterAheadMs = firstAgent && (await firstAgent.call('wallMs')) - systemClock.wallMs();
   const localProblems = async ({ host, machine, agent, progress }: CheckedHost): Promise<readonly FailedCheck[]> => {
     if (progress === 'member') return [];
-    if (agent === undefined)
-      return [{ name: 'Release', warning: true, problem: 'the installed release cannot check this host in advance' }];
 
     const hostMs = await agent.call('wallMs');
     const clock = clockCheck(hostMs, clusterAheadMs === undefined ? undefined : systemClock.wallMs() + clusterAheadMs);

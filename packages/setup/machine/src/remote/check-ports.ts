@@ -9,7 +9,7 @@ import type { HostState } from './host-states.js';
 export interface CheckedHost extends HostState {
   /** What the host is or will be; undefined for a store host. */
   readonly machine: Machine | undefined;
-  readonly agent: AgentSession | undefined;
+  readonly agent: AgentSession;
 }
 
 interface BlockedPath {
@@ -29,19 +29,18 @@ export async function checkPorts(target: CheckedHost, all: readonly CheckedHost[
   const others = all.filter((other) => other !== target);
   const [blocked, firewall] = await Promise.all([
     blockedPaths(target, others),
-    target.agent?.call('firewall', trafficOf(target, all)),
+    target.agent.call('firewall', trafficOf(target, all)),
   ]);
-  if (blocked.length === 0 && firewall?.cause === undefined) return undefined;
+  if (blocked.length === 0 && firewall.cause === undefined) return undefined;
   const failsByRules =
-    firewall !== undefined &&
     target.progress !== 'member' &&
     (others.length > 0 ? blocksJoining(firewall, target.machine) : firewall.certainlyBlocks.forwarding);
   const { name, internalAddress } = target.host;
-  const causes = [...pathsText(blocked, internalAddress), ...(firewall?.cause === undefined ? [] : [firewall.cause])];
+  const causes = [...pathsText(blocked, internalAddress), ...(firewall.cause === undefined ? [] : [firewall.cause])];
   const elsewhere = "allow that traffic in your provider's firewall, and check both hosts' routes and deny rules";
-  const otherwise = firewall?.cause === undefined ? `\n    If you have done that, ${elsewhere}.` : '';
+  const otherwise = firewall.cause === undefined ? `\n    If you have done that, ${elsewhere}.` : '';
   const fix =
-    firewall?.fix === undefined
+    firewall.fix === undefined
       ? `No firewall that denies by default was found on ${name}, so ${elsewhere}.`
       : `Run this on ${name}:\n\n    ${firewall.fix}\n${otherwise}`;
   return {
@@ -55,14 +54,13 @@ async function blockedPaths(target: CheckedHost, others: readonly CheckedHost[])
   const { host, machine, agent, progress } = target;
   const ports = portsOf(target).filter((port) => port.from !== 'tunnel' && !port.isOptional);
   // On a host that is set up, a listener could take the port of a daemon that is just restarting.
-  const answering = progress === 'new' ? ((await agent?.call('listen', host.internalAddress, ports)) ?? []) : [];
+  const answering = progress === 'new' ? await agent.call('listen', host.internalAddress, ports) : [];
   const isBlocked = async ({ source, port }: BlockedPath) => {
     const answers = answering.some((bound) => bound.port === port.port && bound.protocol === port.protocol);
-    const sender = source.agent;
-    if (sender === undefined || (!answers && (port.protocol === 'udp' || progress === 'new'))) return false;
+    if (!answers && (port.protocol === 'udp' || progress === 'new')) return false;
     const mayBeOutside = source.role === 'node' && machine?.settings.wireguard?.enabled === true;
     for (const address of mayBeOutside ? addressesOf(target) : [host.internalAddress]) {
-      const result = await sender.call('probe', address, port);
+      const result = await source.agent.call('probe', address, port);
       // Without a listener, a refused connection may only mean that the daemon is stopped.
       if (result === 'open' || (result === 'closed' && !answers)) return false;
     }
@@ -92,7 +90,7 @@ function trafficOf(target: CheckedHost, all: readonly CheckedHost[]): RequiredTr
   const sourcesOf = (hosts: readonly CheckedHost[]) => [...new Set(hosts.flatMap(addressesOf))];
   if (machine === undefined) return { ports: portsOf(target), sources: sourcesOf(all.filter(({ role }) => role !== 'node')) };
   const traffic = requiredTrafficOf(machine, sourcesOf(all.filter(({ role }) => role !== 'store host')));
-  const address = agent?.workstation;
+  const address = agent.workstation;
   if (!machine.controlPlane || address === undefined || traffic.sources.includes(address)) return traffic;
   return { ...traffic, workstation: { address, port: { protocol: 'tcp', port: machine.bindPort ?? 6443, from: 'machines' } } };
 }

@@ -6,6 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { parseConfig, textAt } from '../config/config-file.js';
+import { standardCidrs } from '../config/standard-cidrs.js';
+import { testMachine } from '../testing/test-machine.js';
 import { parseClusterFile } from './cluster-file.js';
 import { createCluster } from './create-cluster.js';
 
@@ -29,6 +31,16 @@ const programs = {
   ssh: `echo "$*" >>"$FOLDER/commands"; for command; do :; done
 case $command in
   *'command -v runc'*) echo runc ;;
+  *check-host*) while read -r line; do
+    case $line in
+      *wallMs*) result=$(date +%s000) ;;
+      *chooseCidrs*) result='${JSON.stringify(standardCidrs)}' ;;
+      *'"firewall"'*) result='{}' ;;
+      '{'*) result='[]' ;;
+      *) continue ;;
+    esac
+    printf 'flotilla-reply %s,"result":%s}\\n' "\${line%%,*}" "$result"
+  done ;;
   *'get nodes'*) echo '${JSON.stringify({ items: nodes })}' ;;
   *'get componentstatuses'*) echo '{"items": []}' ;;
   *'flotilla init'*) printf '\\t[WARNING A]: a\\nWarning: b.\\n  Fix:   c\\n  ${printed}\\n'; echo 'Warning: d' >&2 ;;
@@ -75,6 +87,20 @@ for (const sudoAsks of [true, false])
     assert.deepEqual(secretsOf('cp2'), [token, key]);
     assert.deepEqual(secretsOf('n1'), [token, undefined]);
   });
+
+test('hosts of 0.8 are refused with the commands that install 0.9, before anything is installed', async (t) => {
+  const saved = { version: '0.8.0', cluster: {}, specs: [], machine: testMachine('cp1') };
+  const ssh = `echo "$*" >>"$FOLDER/commands"; case $* in *cluster.json*) echo '${JSON.stringify(saved)}' ;; esac`;
+  const folder = installPrograms(t, { ...programs, ssh }, false);
+  const spec = { hosts: [{ ...saved.machine.host }], roleGroups: { 'control-plane': ['cp1'] } };
+  const file = parseClusterFile(JSON.stringify({ kind: 'Cluster', metadata: { name: 'sample' }, spec }), 'cluster.yaml');
+
+  await assert.rejects(
+    createCluster(file, () => {}),
+    /cp1 runs 0\.8\.0.*git checkout 8d1f1ba08/s,
+  );
+  assert.doesNotMatch(readFileSync(join(folder, 'commands'), 'utf8'), /install/);
+});
 
 test('a control plane that has joined resolves the endpoint to itself, also if another join fails', async (t) => {
   const folder = installPrograms(t, { ...programs, flotilla: `${programs.flotilla}; [ "$2" != --node-name=n1 ]` }, false);

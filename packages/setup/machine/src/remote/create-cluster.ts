@@ -4,9 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { errorMessage } from '@flotilla/base';
 import { refuseDowngrade, shellQuote } from '@flotilla/cluster';
-import { ConfigError, flotillaVersion, withProgress } from '@flotilla/process';
+import { ConfigError, flotillaVersion, unnumberedVersion, withProgress } from '@flotilla/process';
 import { withTemporary } from '@flotilla/system';
 import { joinConfiguration } from '../cluster/join-command.js';
+import { isTooOld, oldestRelease, tooOldError } from '../commands/upgrade/oldest-release.js';
 import { type Archive, installedArchive } from '../distribution/archive.js';
 import { hostsEntryScript } from '../local/hosts-entry.js';
 import type { LoadDaemon } from '../settings/check-values.js';
@@ -15,14 +16,7 @@ import { checkFile } from './check-file.js';
 import { checkHosts } from './check-hosts.js';
 import type { ClusterFile, RemoteHost } from './cluster-file.js';
 import { createStore } from './create-store.js';
-import {
-  applyFileSettings,
-  canChangeSettings,
-  fixedConfig,
-  initConfigWithFiles,
-  isFixedFlag,
-  readFileSettings,
-} from './file-settings.js';
+import { applyFileSettings, fixedConfig, initConfigWithFiles, isFixedFlag, readFileSettings } from './file-settings.js';
 import { type HostState, readHostStates } from './host-states.js';
 import { endpointFlags } from './init-plan.js';
 import { packageInstaller } from './install.js';
@@ -68,8 +62,7 @@ export async function createCluster(
 
     const current = (await machines.saved(first))?.machine?.settings;
     const flags = endpointFlags(file.endpoint, current?.controlPlaneEndpoint);
-    const followsChanges = await canChangeSettings(machines, first);
-    const rollsOut = followsChanges && states.some(({ host, isSetUp }) => host === first && isSetUp);
+    const rollsOut = states.some(({ host, isSetUp }) => host === first && isSetUp);
     const site: Site = { machines, file, first, ignored, domain: localDomain(file, current?.controlPlaneEndpoint) };
 
     await pointDomain(site, first, first);
@@ -78,14 +71,9 @@ export async function createCluster(
       const fixedFlags = file.initFlags.filter(isFixedFlag);
       await setUp(site, first, 'init', [...fixedFlags, ...flags], fixedConfig(file, current?.externalStore));
     } else {
-      const config = followsChanges ? initConfigWithFiles(file, settings) : file.initConfig;
+      const config = initConfigWithFiles(file, settings);
       await setUp(site, first, 'init', [...ownSettingFlags(file, first), ...file.initFlags, ...flags], config);
     }
-    if (!followsChanges && members.length > 0)
-      report(
-        first.name,
-        'Warning: this release applies a changed setting only here and on new machines; upgrade to apply it to all',
-      );
 
     const unfinished = members.length > 0 ? await unfinishedJoins(machines, file, first) : [];
     const settled = [first, ...members.filter((host) => !unfinished.includes(host))];
@@ -107,7 +95,7 @@ export async function createCluster(
 
     // This records that the file has decided on the new machines' settings.
     const isAppliedEverywhere = rollsOut && settled.length === all.length;
-    if (followsChanges && !isAppliedEverywhere) await applyFileSettings(machines, first, settings, all);
+    if (!isAppliedEverywhere) await applyFileSettings(machines, first, settings, all);
 
     await verifyCluster(machines, file, first);
     const kubeconfig = await machines.read(first, `${stateDir}/kubeconfig`);
@@ -197,12 +185,27 @@ export async function readCheckedFile(
   load: LoadDaemon | undefined,
 ): Promise<{ readonly states: readonly HostState[]; readonly settings: SettingsRequest }> {
   const states = await readHostStates(machines, file);
+  refuseOldReleases(states, archives);
   const settings = await readFileSettings(machines, file, states);
 
   const isThisRelease = archives.every(({ version }) => version === flotillaVersion);
   for (const warning of await checkFile(file, states, settings, isThisRelease ? load : undefined))
     machines.warn(file.controlPlanes[0]?.name ?? '', warning);
   return { states, settings };
+}
+
+function refuseOldReleases(states: readonly HostState[], archives: readonly Archive[]): void {
+  const oldArchive = versionsOf(archives).find(isTooOld);
+  if (oldArchive !== undefined)
+    throw new ConfigError(
+      `--archive has Flotilla ${oldArchive}, but this command needs ${oldestRelease.version} or later; use that release's own command`,
+    );
+
+  const oldHosts = states.flatMap(({ host, saved }) => {
+    const version = saved?.version ?? unnumberedVersion;
+    return saved !== undefined && isTooOld(version) ? `${host.name} runs ${version}` : [];
+  });
+  if (oldHosts.length > 0) throw tooOldError(oldHosts.join(', '));
 }
 
 /** The releases that the hosts get. Without archives, that is this one. */

@@ -115,11 +115,6 @@ export function fixedConfig({ initConfig }: ClusterFile, current: ExternalStore 
   return JSON.stringify({ apiVersion: cluster['apiVersion'], kind: cluster['kind'], etcd: { external } });
 }
 
-/** False if `--archive` has installed an earlier release. */
-export async function canChangeSettings(machines: RemoteMachines, host: RemoteHost): Promise<boolean> {
-  return /^ +settings /m.test(await machines.output(host, `${flotilla} change --help 2>&1 || true`));
-}
-
 /** @param joined the hosts that are part of the cluster by now */
 export async function applyFileSettings(
   machines: RemoteMachines,

@@ -2,7 +2,7 @@ import { refuseDowngrade } from '@flotilla/cluster';
 import type { Archive } from '../distribution/archive.js';
 import type { LoadDaemon } from '../settings/check-values.js';
 import { localDomain, readCheckedFile, readUpload, versionsOf } from './create-cluster.js';
-import { applyFileSettings, canChangeSettings } from './file-settings.js';
+import { applyFileSettings } from './file-settings.js';
 import { endpointFlags } from './init-plan.js';
 import type { RemoteCluster } from './run-on-machines.js';
 
@@ -45,6 +45,5 @@ export async function previewCluster(
     (flag) => /^--apiserver-cert-extra-sans=(.*)/.exec(flag)?.[1] ?? [],
   );
   const request = { ...settings, addedSANs: [...(settings.addedSANs ?? []), ...names] };
-  if (await canChangeSettings(machines, first)) await applyFileSettings(machines, first, request, members, '--dry-run');
-  else report('The settings can be compared only after the upgrade');
+  await applyFileSettings(machines, first, request, members, '--dry-run');
 }

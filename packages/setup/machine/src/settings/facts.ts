@@ -19,7 +19,7 @@ export interface Member extends Target {
   readonly isReady: boolean;
   /** Whether its Node lacks the taint of control planes, which kubectl can change too. */
   readonly isSchedulable: boolean;
-  /** Undefined until it is upgraded. */
+  /** Undefined until its supervisor has reported. */
   readonly report: SettingsReport | undefined;
 }
 
@@ -94,7 +94,6 @@ export function eventualValues(member: Member, { entries }: SettingsRecord): Val
 /** Why a machine does not have the settings of `revision`, or undefined if it does. */
 export function lagOf({ name, isReady, report }: Member, revision: number): string | undefined {
   if ((report?.revision ?? 0) >= revision) return undefined;
-  if (report === undefined) return `${name} runs an earlier release, and applies the settings when it is upgraded`;
-  if (report.failure !== undefined) return `${name} failed to apply the settings: ${report.failure.message}`;
+  if (report?.failure !== undefined) return `${name} failed to apply the settings: ${report.failure.message}`;
   return isReady ? `${name} is about to apply the settings` : `${name} is not ready, and applies the settings when it returns`;
 }

@@ -69,8 +69,7 @@ interface Description {
 
 function describe(member: Member, facts: SettingsFacts): Description {
   const { name } = member;
-  if (member.report === undefined)
-    return { name, own: {}, unverified: [], warnings: [`${name} runs an earlier release, and does not report its settings`] };
+  if (member.report === undefined) return { name, own: {}, unverified: [], warnings: [`${name} has not reported its settings`] };
 
   const shared = { ...sharedValues(facts), criSocket: 'auto' };
   const differences = difference(shared, eventualValues(member, facts.record)).filter(({ key }) => appliesTo(key, member));

@@ -6,7 +6,7 @@ import { changeLines, recordingLine, remarks, replacedValues } from './describe-
 import { currentValues, eventualValues, type Member, type SettingsFacts, sharedValues } from './facts.js';
 import { namesCopiedFile } from './keep-settings.js';
 import { takesFile } from './read-request.js';
-import { type Change, type Entry, entriesFor, isSameTarget, type Target } from './record.js';
+import { type Change, type Entry, isSameTarget, type Target } from './record.js';
 import { nameOf, type RequestedAssignment, type SettingsRequest } from './request.js';
 import { isClaim, unverifiedShared } from './unverified.js';
 import { appliesTo, defaultValues, isSameName, isSameValue, isWithin, machineKeys, pathOf, sectionOf } from './values.js';
@@ -36,15 +36,9 @@ export function propose(request: SettingsRequest, facts: SettingsFacts, revision
   const candidates = assignments.map((assignment) => ({ ...entryOf(assignment, assignments, facts), revision, origin }));
   const effective = candidates.filter((entry) => replacedValues(entry, facts).length > 0);
 
-  // A machine of an earlier release may have any value, so it needs an entry even where all others have the wanted one.
-  const unknown = facts.members.filter(({ report }) => report === undefined);
-  const mayDiffer = (entry: Entry) =>
-    !recorded.some(({ key, machine }) => key === entry.key && machine === undefined) &&
-    unknown.some((member) => entriesFor(member, [entry]).length > 0);
-
   const confirming = candidates.filter((entry) => !effective.includes(entry) && confirmsClaim(entry, facts));
   const entries = candidates.filter(
-    (entry) => effective.includes(entry) || confirming.includes(entry) || mayDiffer(entry) || changesRecord(entry, recorded),
+    (entry) => effective.includes(entry) || confirming.includes(entry) || changesRecord(entry, recorded),
   );
   checkChange(
     { revision, entries },
@@ -137,7 +131,7 @@ function findMember(assignment: RequestedAssignment, { members }: SettingsFacts)
   const fail = (reason: string) => new ConfigError(`${nameOf(assignment)}: ${reason}`);
   if (member === undefined)
     throw fail(`the cluster has no machine "${assignment.machine}"; remove it, or see "flotilla get nodes"`);
-  if (member.report === undefined) throw fail(`${member.name} runs an earlier release; upgrade it first`);
+  if (member.report === undefined) throw fail(`${member.name} has not reported its settings; run "flotilla status" there`);
   if (!appliesTo(assignment.key, member)) throw fail(`${member.name} is not a control plane; remove the setting`);
   return member;
 }

@@ -13,7 +13,7 @@ import type { Api } from '../cluster-journal.js';
 import { apiServerAddresses, isRetired, retirement } from '../node-state.js';
 import { OperationSubject } from '../operation-subject.js';
 import { type RoomAccess, RoomSurvey } from '../room.js';
-import { type Controller, unknownStep, wait } from '../runner.js';
+import { type Controller, wait } from '../runner.js';
 import type { RetireFacts, RetireRequest, RunFacts } from './facts.js';
 import { movedFrom, planCallingOff, planRetirement } from './plan-retirement.js';
 import { evict, inventory } from './requests.js';
@@ -64,7 +64,6 @@ export function retireController(request: RetireRequest, site: RetireSite): Cont
     run ??= {
       id: site.runId,
       hasBegun: step !== undefined,
-      ownsCordon: step === unknownStep,
       earlierPods: new Set(),
       precopied: new Set(),
       copies: new Map(),
@@ -89,14 +88,13 @@ export function retireController(request: RetireRequest, site: RetireSite): Cont
 }
 
 /**
- * Finds the retirements that hold a volume or have stopped a machine. The cluster's journal may lack them: release 0.5 kept
- * its journal on one machine, and a restored backup has no journal.
+ * Finds the retirements that hold a volume or have stopped a machine. A restored backup has no journal that lists them.
  */
 export async function retirementsUnderWay(client: Api): Promise<readonly UnfinishedOperation[]> {
   const { nodes, volumes } = await inventory(client);
   const entry = (node: string, step: string) => ({ name: `retire ${node}`, command: `flotilla retire ${node}`, step, title: '' });
   return [
-    ...volumes.flatMap((volume) => moveOf(volume) ?? []).map(({ from, run }) => entry(from, run ? 'hold' : unknownStep)),
+    ...volumes.flatMap((volume) => moveOf(volume) ?? []).map(({ from }) => entry(from, 'hold')),
     ...nodes.filter(isRetired).map(({ metadata }) => entry(metadata.name, 'stop')),
   ];
 }

@@ -31,8 +31,6 @@ export interface RunFacts {
   readonly id: string;
   /** Whether this run or an unfinished one has seen the machine, so that its absence means success. */
   hasBegun: boolean;
-  /** Whether a retirement of release 0.5 cordoned the node. That release did not mark its cordons. */
-  readonly ownsCordon: boolean;
   nodeUid?: string | undefined;
   /** The pods from before the cordon. Later ones tolerate it, and would return after each eviction. */
   readonly earlierPods: Set<string>;

@@ -125,7 +125,7 @@ function cordonSteps(node: Persisted<Node>, move: Move | NoMove, facts: RetireFa
   const hasNewTarget = move.kind === 'move' && cordon?.to !== move.to;
   if (isCordoned && cordon !== undefined && !hasNewTarget) return [];
 
-  const wasCordoned = isCordoned && (cordon?.wasCordoned ?? !facts.run.ownsCordon);
+  const wasCordoned = isCordoned && (cordon?.wasCordoned ?? true);
   const mark = JSON.stringify({ wasCordoned, to: move.to } satisfies Cordon);
   const obsoleteBases = hasNewTarget ? basesOf(node, facts) : [];
   return [step('cordon', `Cordon ${node.metadata.name}`, act.mark(node, mark, { unschedulable: true }, obsoleteBases))];

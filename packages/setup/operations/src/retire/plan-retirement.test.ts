@@ -41,7 +41,7 @@ function factsOf({ old = node('old'), volumes = [], pods = [], run, ...rest }: S
     apiServers: ['address-of-cp'],
     directories: new Set(['old/v', 'old/w']),
     endpoint: endpointAt('address-of-cp'),
-    run: { id: 'this', hasBegun: true, ownsCordon: false, earlierPods, precopied: new Set(), copies: new Map(), ...run },
+    run: { id: 'this', hasBegun: true, earlierPods, precopied: new Set(), copies: new Map(), ...run },
     ...rest,
   };
 }
@@ -248,7 +248,6 @@ test("the mark records whether the cordon is the administrator's own", () => {
     JSON.parse(String(plan({ old, ...scene }).argumentsOf('cordon')[1])).wasCordoned;
   assert.equal(wasCordoned(node('old')), false);
   assert.equal(wasCordoned(cordoned(node('old'))), true);
-  assert.equal(wasCordoned(cordoned(node('old')), { run: { ownsCordon: true } }), false);
   assert.equal(wasCordoned(cordoned(marked('deleted')), { volumes: [v] }), false);
   assert.equal(wasCordoned(marked('idle', true)), false, 'the administrator has uncordoned it since');
 });
@@ -276,12 +275,6 @@ test('a retirement cannot be called off once the machine is told to stop', () =>
 test("calling off removes the retirement's cordon and what was sent ahead", () => {
   const uncordon = (scene: Scene) => undo({ volumes: [v], ...scene }).argumentsOf('uncordon');
   assert.deepEqual(uncordon({ old: cordoned(marked('idle')) }), ['old', null, { unschedulable: null }, [['v', 'idle']]]);
-  assert.deepEqual(uncordon({ old: cordoned(node('old')), run: { ownsCordon: true } }), [
-    'old',
-    null,
-    { unschedulable: null },
-    [],
-  ]);
 });
 
 test("calling off keeps the administrator's cordon", () => {
@@ -290,7 +283,7 @@ test("calling off keeps the administrator's cordon", () => {
 });
 
 test('calling off ends once the node is uncordoned or deleted', () => {
-  for (const scene of [{}, { nodes: others }]) assert.equal(undo({ ...scene, run: { ownsCordon: true } }).ids, '');
+  for (const scene of [{}, { nodes: others }]) assert.equal(undo(scene).ids, '');
 });
 
 test('calling off names the volumes that stay on their new node', () => {

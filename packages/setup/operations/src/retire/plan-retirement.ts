@@ -124,7 +124,7 @@ export function planCallingOff(name: string, facts: Inventory & Pick<RetireFacts
   if (isRetired(node)) return refuse(`${name} has been told to stop for good`, `run "flotilla retire ${name}" again to finish`);
 
   const cordon = cordonOf(node);
-  const isOwnCordon = facts.run.ownsCordon || cordon?.wasCordoned === false;
+  const isOwnCordon = cordon?.wasCordoned === false;
   const steps: PlannedStep[] = [];
   if (node?.spec?.unschedulable === true && isOwnCordon) {
     steps.push(step('uncordon', `Undo: uncordon ${name}`, act.mark(node, null, { unschedulable: null }, basesOf(node, facts))));

@@ -110,7 +110,7 @@ async function concat<T>(own: readonly T[] | Promise<readonly T[]>, ofPeers: Pro
   return (await Promise.all([own, ofPeers ?? []])).flat();
 }
 
-/** `ControlClient` takes the 404 for a supervisor that is too old for a route. Earlier releases match this message instead. */
+/** `ControlClient` takes the 404 for a supervisor that is too old for a route. */
 function unknownRoute({ method, url }: FastifyRequest, reply: FastifyReply): FastifyReply {
   return reply.code(404).send({ message: `${method} ${url} is unknown` });
 }

@@ -22,9 +22,8 @@ export class ControlClient {
 
   /** Like `processes`, but probes only those of one component. */
   async processesOf(component: string): Promise<readonly ProcessStatus[] | undefined> {
-    const response = await this.#callIfKnown('GET', `/components/${component}`);
-    const processes = (response as { processes: ProcessStatus[] } | undefined)?.processes ?? (await this.processes());
-    return processes?.filter((process) => process.component === component);
+    const response = await this.#call('GET', `/components/${component}`);
+    return (response as { processes: ProcessStatus[] } | undefined)?.processes;
   }
 
   /** @returns an empty list if no supervisor is running */
@@ -68,12 +67,9 @@ export class ControlClient {
     await this.#call('POST', '/reload');
   }
 
-  /** @throws ConfigError if no supervisor that can send alerts is running */
+  /** @throws ConfigError when no supervisor runs */
   async startAlerts(): Promise<void> {
-    if ((await this.#callIfKnown('POST', '/alerts')) === undefined)
-      throw new ConfigError(
-        'the settings are saved, but this host runs an earlier release, which sends no alerts; upgrade or restart it',
-      );
+    await this.#post('/alerts');
   }
 
   /** Reverts all injected faults. */
@@ -87,8 +83,8 @@ export class ControlClient {
   }
 
   /**
-   * Like `#call`, but returns undefined for an unknown route, because after an upgrade the running supervisor
-   * may be older than this CLI.
+   * Like `#call`, but returns undefined for an unknown route, so that `status` and `down` work with the supervisor of
+   * any earlier release.
    */
   #callIfKnown(method: string, path: string): Promise<unknown> {
     return this.#call(method, path).catch((error: unknown) => {

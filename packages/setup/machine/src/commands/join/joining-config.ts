@@ -4,6 +4,7 @@ import { connect, withClient } from '../../cluster/api-clients.js';
 import { downloadSettings, parseSettingsData } from '../../cluster/publish-cluster-config.js';
 import { downloadSignedConfig } from '../../cluster/signed-config.js';
 import { type ClusterInfo, parseClusterInfo } from '../../config/tokens/cluster-info.js';
+import { refuseOldControlPlane } from '../upgrade/machine-versions.js';
 
 interface JoiningConfig {
   readonly settings: ClusterSettings;
@@ -22,7 +23,10 @@ const warning =
  */
 export async function downloadJoiningConfig(server: string, token: string, discovered: ClusterInfo): Promise<JoiningConfig> {
   const connection = { servers: [server], ca: discovered.ca, token };
-  const read = (client: ApiClient) => readJoiningConfig(client, discovered);
+  const read = async (client: ApiClient) => {
+    await refuseOldControlPlane(client);
+    return readJoiningConfig(client, discovered);
+  };
   try {
     return await withClient(connect(connection), read);
   } catch (error) {

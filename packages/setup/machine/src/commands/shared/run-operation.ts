@@ -5,12 +5,15 @@ import { connectAsAdmin, withClient } from '../../cluster/api-clients.js';
 import { machineJournal } from '../../local/journal.js';
 import { controllerOf, type NamedStep, type Operation, type RunOptions } from '../../local/operation.js';
 import { refuseStopped } from '../../local/preconditions.js';
+import { refuseOldProcesses } from '../upgrade/oldest-release.js';
 
 /**
  * Runs an operation on this machine, whether or not an earlier run has left it unfinished.
- * @throws ConfigError if another operation is running; what `runController` throws
+ * @throws ConfigError if another operation or a release that is too old is running; what `runController` throws
  */
 export async function runOperation<Input>(state: StateDir, operation: Operation<Input>, options: RunOptions): Promise<void> {
+  if (operation.name !== 'reset') await refuseOldProcesses(state);
+
   const controller = 'next' in operation ? operation : controllerOf(operation, options);
   const context = await contextOf(state, operation, options);
   if (options.dryRun) await printPlan(controller, context);

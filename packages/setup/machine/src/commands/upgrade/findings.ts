@@ -6,15 +6,18 @@ import type { Check } from '../../preflight/preflight.js';
 import type { LoadDaemon } from '../../settings/check-values.js';
 import { upgradeChecks } from './checks/all-checks.js';
 import type { UpgradeCheck, UpgradeFinding, UpgradeSite } from './checks/check.js';
+import { refuseOldProcesses } from './oldest-release.js';
 
 const apiTimeoutMs = 15_000;
 
 /**
  * What upgrading this machine to this release would stop or change, as one failed preflight check for each finding.
  * A machine that has saved this version has none, so that an interrupted upgrade can be repeated while its daemons are down.
+ * @throws ConfigError if it runs a release that is too old. No flag overrides that.
  */
 export async function upgradeFindings(state: StateDir, saved: SavedCluster, load: LoadDaemon): Promise<readonly Check[]> {
   if (saved.version === flotillaVersion) return [];
+  await refuseOldProcesses(state);
 
   const site = { state, saved, load, admin: undefined };
   if (saved.machine?.controlPlane !== true) return findingsOf(upgradeChecks, site);

@@ -19,6 +19,7 @@ import type { Check } from '../../preflight/preflight.js';
 import { getFromStore } from '../../preflight/store-checks.js';
 import { nodeWaitMs } from '../../waiting/limits.js';
 import { waitFor } from '../../waiting/wait-for.js';
+import { isTooOld, tooOldError } from './oldest-release.js';
 import { type MachineVersion, machinesToUpgradeFirst, roles } from './order.js';
 
 /** The machines that this one can see, in the order in which they are upgraded. Only a control plane sees the store hosts. */
@@ -52,15 +53,24 @@ export function upgradeOrderCheck(state: StateDir, machine: Machine, version: st
   };
 }
 
+async function controlPlaneVersion(client: Pick<ApiClient, 'request'>): Promise<string> {
+  const { gitVersion } = await client.request<{ readonly gitVersion: string }>({ method: 'GET', path: '/version' });
+  return flotillaVersionIn(gitVersion) ?? flotillaVersion;
+}
+
+/** @throws ConfigError if the API server runs a release that is too old for this machine to join */
+export async function refuseOldControlPlane(client: Pick<ApiClient, 'request'>): Promise<void> {
+  const version = await controlPlaneVersion(client);
+  if (isTooOld(version)) throw tooOldError(`the control plane runs ${version}`);
+}
+
 /** Warns a joining node that is newer than the API server, and a joining control plane that differs from it. */
 export function joinVersionCheck(client: ApiClient, { controlPlane }: Machine): Check {
   return {
     name: 'ControlPlaneVersion',
     warning: true,
     async problem() {
-      const { gitVersion } = await client.request<{ readonly gitVersion: string }>({ method: 'GET', path: '/version' });
-      const theirs = flotillaVersionIn(gitVersion) ?? flotillaVersion;
-
+      const theirs = await controlPlaneVersion(client);
       if (isOlderVersion(theirs, flotillaVersion))
         return `the control plane runs ${theirs}, which is older than this machine's ${flotillaVersion}; upgrade the control planes`;
       if (controlPlane && isOlderVersion(flotillaVersion, theirs))
@@ -112,7 +122,7 @@ async function nodeVersions(state: StateDir, machine: Machine): Promise<readonly
   });
 }
 
-/** Connects as the proxy, which may list Nodes. Up to 0.3, it used the kubelet's kubeconfig. */
+/** Connects as the proxy, which may list Nodes. A stopped machine of 0.3 has only the kubelet's kubeconfig. */
 async function connectAsNode(state: StateDir, { host }: Machine): Promise<ApiClient> {
   const own = join(state.pki, kubeconfigNames.proxy(host.name));
   const connection = await loadKubeconfig(existsSync(own) ? own : join(state.pki, kubeconfigNames.kubelet(host.name)));

@@ -3,9 +3,7 @@ import { join } from 'node:path';
 import { gatewayIdentity, proxyIdentity } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { certificateNames, kubeconfig, kubeconfigNames, userInKubeconfig, writeKeyPair, writePrivate } from '@flotilla/cluster';
-import { flotillaVersionIn, isOlderVersion } from '@flotilla/process';
 import type { ClusterInfo } from '../../config/tokens/cluster-info.js';
-import { retryWhileBusy } from '../../waiting/wait-for.js';
 import { requestCertificate } from './request-certificate.js';
 
 /** Longer than any client certificate, with which the default certificate is replaced. */
@@ -21,7 +19,7 @@ export function hasGatewayCredentials(pki: string, node: string): boolean {
  * Writes the kubeconfig and the default certificate of a worker's gateway. The cluster's CA does not sign the
  * latter, because it would let the gateway pose as the node's kubelet.
  * @param client authenticated as the node
- * @returns the number of files written: none if the control plane is too old to issue the certificate
+ * @returns the number of files written
  */
 export async function requestGatewayCredentials(
   client: ApiClient,
@@ -29,11 +27,6 @@ export async function requestGatewayCredentials(
   node: string,
   info: ClusterInfo,
 ): Promise<number> {
-  const { gitVersion } = await retryWhileBusy('report its version', () =>
-    client.request<{ readonly gitVersion: string }>({ method: 'GET', path: '/version' }),
-  );
-  if (isOlderVersion(flotillaVersionIn(gitVersion) ?? '', '0.5.0')) return 0;
-
   const userName = gatewayIdentity.user(node);
   const pair = await requestCertificate(client, {
     commonName: userName,

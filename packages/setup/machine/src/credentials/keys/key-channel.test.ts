@@ -67,14 +67,14 @@ test('an update from a snapshot is not applied during a later transfer', async (
   assert.equal(requests.length, 1);
 });
 
-test('a host refuses each request of release 0.5, and names the fix', async (t) => {
+test('a host refuses each request in another format, and names the fix', async (t) => {
   const { exchange } = channel(t);
   const receiver = new KeyReceiver(() => assert.fail('installed'));
   for (const type of ['ping', 'open', 'install'])
     assert.match((await exchange(receiver, { type })).error, /another format; run "flotilla upgrade apply"/, type);
 });
 
-test('the sender stops at the first response of release 0.5, and names the fix', async (t) => {
+test('the sender stops at the first response in another format, and names the fix', async (t) => {
   const { store, messages } = channel(t);
   const respond = async () => {
     await until(async () => (await messages()).length > 0);

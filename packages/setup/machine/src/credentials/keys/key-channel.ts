@@ -20,7 +20,7 @@ interface KeyResponse {
   readonly error?: string;
 }
 
-/** Every message has it. Release 0.5 sends none, and encrypts in a format of its own. */
+/** The format of the messages. Both ends refuse any other. */
 const version = 2;
 type Versioned<Message> = Message & { readonly version?: number };
 

@@ -1,8 +1,7 @@
 import { ignoreNotFound, isReady, type Node, resourceTypes, type Secret } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { applyAddons, type StateDir } from '@flotilla/cluster';
-import { controlPlaneLabel } from '@flotilla/operations';
-import { flotillaVersionIn, isOlderVersion, unnumberedVersion } from '@flotilla/process';
+import { controlPlaneLabel, runsFlotilla } from '@flotilla/operations';
 import { allowNodesToJoin } from '../../cluster/publish-cluster-config.js';
 import { tokenNamespace, tokenSecretType } from '../../config/tokens/bootstrap-token.js';
 import { bundleId, readCaBundle, readKeyFiles } from '../../local/key-files.js';
@@ -57,14 +56,12 @@ export async function nodesWithStaleCas(state: StateDir): Promise<readonly Node[
   return items.filter(({ metadata }) => metadata.annotations?.[trustedCasAnnotation] !== id);
 }
 
-/** Waits for the nodes that can follow: those that are ready, and run neither an earlier release nor Kubernetes' kubelet. */
+/** Waits for the nodes that can follow: those that are ready, and do not run Kubernetes' kubelet. */
 export async function waitForNodesToTrustCas(state: StateDir): Promise<void> {
-  const canFollow = ({ status }: Node) =>
-    !isOlderVersion(flotillaVersionIn(status?.nodeInfo?.kubeletVersion ?? '') ?? unnumberedVersion, '0.5.0');
   await waitFor('nodes to renew their certificates', nodeWaitMs, async (reached) => {
     const names = (await nodesWithStaleCas(state))
       .filter(isReady)
-      .filter(canFollow)
+      .filter(runsFlotilla)
       .map(({ metadata }) => metadata.name);
     reached(names.join());
     if (names.length > 0) throw new Error(`${names.join(', ')} (if one is stuck, "flotilla certs renew all" there shows why)`);

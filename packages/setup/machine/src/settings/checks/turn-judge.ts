@@ -9,7 +9,7 @@ import type { CheckName } from './names.js';
 
 /**
  * The command's own checks of the machines that have had their turn. They find what shows only later, or is caused by
- * another machine's turn, and they cover machines of release 0.8, which check only their daemons.
+ * another machine's turn.
  */
 export class TurnJudge {
   readonly #change: ProposedChange;

@@ -12,14 +12,14 @@ export function homeOf({ persistentvolumes }: World, name: string): string | und
 }
 
 /** What `flotilla status` warns of on a control plane. */
-export function unfinishedOn(world: World, { oldJournal }: SimMachine): readonly Pick<UnfinishedOperation, 'name' | 'command'>[] {
+export function unfinishedIn(world: World): readonly Pick<UnfinishedOperation, 'name' | 'command'>[] {
   const moves = [...world.persistentvolumes.values()].flatMap((volume) => moveOf(volume) ?? []);
   const stopped = [...world.nodes.values()].filter(isRetired).map(({ metadata }) => metadata.name);
   const held = [...moves.map(({ from }) => from), ...stopped].map((node) => ({
     name: `retire ${node}`,
     command: `flotilla retire ${node}`,
   }));
-  return [unfinishedOperationsIn(world.leases.get(operationLease.name)), oldJournal ?? [], held].flat();
+  return [unfinishedOperationsIn(world.leases.get(operationLease.name)), held].flat();
 }
 
 /** Every acknowledged write is where its pods look for it. If the volume was given up, it is still on some disk. */
@@ -47,7 +47,7 @@ export function checkEnded(world: World, process: SimProcess, command: string, m
   // Once a command has released the lock or lost it, others may change the cluster before it reports.
   if (process.wasOvertaken) return;
   const entryName = verb === 'retire' ? `retire ${name}` : 'endpoint';
-  const isListed = unfinishedOn(world, process.machine).some((entry) => verb === 'cancel' || entry.name === entryName);
+  const isListed = unfinishedIn(world).some((entry) => verb === 'cancel' || entry.name === entryName);
   if (outcome === 'done' && isListed) violation(`"${command}" has succeeded, and left a warning`);
   if (outcome === 'done' && verb === 'change' && world.settings.controlPlaneEndpoint !== endpoint)
     violation(`"${command}" has succeeded, and the endpoint is ${world.settings.controlPlaneEndpoint}`);
@@ -67,8 +67,7 @@ export function checkEnded(world: World, process: SimProcess, command: string, m
 /** After the operator has followed Flotilla's advice. */
 export function checkHealthy(world: World): void {
   if (world.apiServers.length === 0) violation('no API server is left');
-  for (const machine of world.apiServers)
-    for (const { command } of unfinishedOn(world, machine)) violation(`"${command}" can be neither finished nor called off`);
+  for (const { command } of unfinishedIn(world)) violation(`"${command}" can be neither finished nor called off`);
   for (const node of world.nodes.values())
     if (node.spec?.unschedulable || isRetired(node))
       violation(`${node.metadata.name} stays cordoned or stopped, without a warning`);

@@ -11,7 +11,7 @@ const byIdentity = {
   belongingsOf,
 };
 
-/** Those of release 0.6, which knows a Node by its name and a member by its address. */
+/** The negative control, which knows a Node by its name and a member by its address. */
 const byName: typeof byIdentity = {
   mayBeNode: () => true,
   successorOf: () => undefined,

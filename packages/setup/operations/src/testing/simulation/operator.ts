@@ -10,12 +10,18 @@ import { checkEnded, homeOf } from './checks.js';
 import { Disks } from './disks.js';
 import { FormerMachines } from './former-machines.js';
 import { SimProcess } from './process.js';
-import { releasedRetire } from './released.js';
 import type { SimMachine, World } from './world.js';
 
-/** Faults that the checks must find. The first two are release 0.5's own behavior, and `no room checks` and `no machine identity` are that of 0.6. */
+/** Faults that the checks must find. */
 export type Sabotage =
-  'released retire' | 'released reset' | 'no lock' | 'no undo' | 'no room checks' | 'late room checks' | 'no machine identity';
+  | 'no volume list'
+  | 'empty copies'
+  | 'careless reset'
+  | 'no lock'
+  | 'no undo'
+  | 'no room checks'
+  | 'late room checks'
+  | 'no machine identity';
 
 /** Runs commands, and changes the cluster in the ordinary ways. */
 export class Operator {
@@ -42,17 +48,16 @@ export class Operator {
   }
 
   /** Starts `flotilla retire`, `flotilla cancel` or `flotilla change endpoint`. */
-  run(machine: SimMachine, command: string, isReleased = this.#sabotage === 'released retire'): SimProcess {
+  run(machine: SimMachine, command: string): SimProcess {
     const world = this.#world;
     const process = new SimProcess(world, machine, this.processes.length, this.disks);
+    process.seesVolumes = this.#sabotage !== 'no volume list';
+    process.copiesData = this.#sabotage !== 'empty copies';
     this.processes.push(process);
-    world.note(`${machine.name}, process ${process.pid}: ${command}${isReleased ? ' (0.5)' : ''}`);
-    const [, verb, subject = ''] = command.split(' ');
+    world.note(`${machine.name}, process ${process.pid}: ${command}`);
+    const [, , subject = ''] = command.split(' ');
     const before = world.machines.get(subject);
-    const work = async () => {
-      await (isReleased && verb === 'retire' ? releasedRetire(world, process, subject) : this.#execute(process, command));
-    };
-    void work()
+    void this.#execute(process, command)
       .then(
         () => 'done' as const,
         (error: Error) => error,
@@ -111,7 +116,6 @@ export class Operator {
     return runController({ name: 'endpoint', command, next }, context);
   }
 
-  /** The cluster's journal, with the entry that release 0.5 may have left on the machine. */
   #journal(process: SimProcess): Journal {
     const { client, clock, machine, pid } = process;
     const cluster = new ClusterJournal((use) => use(client), clock, machine.name, pid);
@@ -132,13 +136,10 @@ export class Operator {
       unlock: () => cluster.unlock(),
       write: (entry) =>
         cluster.write(entry && this.#sabotage === 'no machine identity' ? { ...entry, subject: undefined } : entry),
-      async read() {
-        return [machine.oldJournal ?? [], await cluster.read()].flat();
-      },
+      read: () => cluster.read(),
       remove: async (name) => {
         this.formerMachines.operationEnds(name);
         await cluster.remove(name);
-        if (machine.oldJournal?.name === name) machine.oldJournal = undefined;
       },
     };
   }
@@ -178,7 +179,7 @@ export class Operator {
       if (how === 'lost') world.acknowledged.delete(volume);
       world.givenUp.add(volume);
     }
-    const spared = how === 'lost' || this.#sabotage === 'released reset' ? [] : onlyCopies([...disk.keys()], machine);
+    const spared = how === 'lost' || this.#sabotage === 'careless reset' ? [] : onlyCopies([...disk.keys()], machine);
     for (const volume of spared) world.kept.push([volume, disk.get(volume) ?? 0]);
     world.members.delete(machine);
     world.nodes.delete(name);

@@ -29,6 +29,8 @@ export class SimProcess {
   /** What happens during which request. */
   fate: { readonly kind: Fate; requestsLeft: number } | undefined;
   failureRate = 0;
+  seesVolumes = true;
+  copiesData = true;
   /** Whether another command has had the lock since this one began. */
   wasOvertaken = false;
   readonly #world: World;
@@ -136,11 +138,9 @@ export class SimProcess {
         await unlessAborted(sleep(this.clock, randomInt(world.random, 100, 20_000)), signal);
         await confirmLock?.();
         await kubelet(to, (disk) => {
-          // Release 0.5 has no lock to confirm, and replaces no directory.
-          const isInTheWay = disk.has(name) && confirmLock === undefined;
-          if (writes === undefined || isInTheWay) throw new StatusError(500, 'InternalError', `cannot create ${name}`);
+          if (writes === undefined) throw new StatusError(500, 'InternalError', `cannot create ${name}`);
           admitCopy(to);
-          disk.set(name, writes);
+          disk.set(name, this.copiesData ? writes : 0);
         });
         return (volume) => ({ ...volume, spec: { ...volume.spec, nodeAffinity: pinnedTo(to) } });
       },
@@ -170,7 +170,8 @@ export class SimProcess {
       return {
         get: () => this.request(() => ({ endpoints: world.apiServers.map(({ address }) => ({ addresses: [address] })) })),
       };
-    const objects: Map<string, Persisted> = Object(world)[plural];
+    const isHidden = plural === 'persistentvolumes' && !this.seesVolumes;
+    const objects: Map<string, Persisted> = isHidden ? new Map() : Object(world)[plural];
     return {
       get: (name: string) => this.request(() => this.#existing(objects, name)),
       list: ({ fieldSelector = '' } = {}) =>

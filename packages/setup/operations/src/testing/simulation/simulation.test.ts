@@ -15,9 +15,9 @@ test('a seed replays the same history', async () => {
 });
 
 const controls: readonly (readonly [Sabotage, RegExp])[] = [
-  ['released retire', /has succeeded, and left \S+ behind/],
-  ['released retire', /acknowledged writes are lost/],
-  ['released reset', /the only copy of \S+ is deleted/],
+  ['no volume list', /has succeeded, and left \S+ behind/],
+  ['empty copies', /acknowledged writes are lost/],
+  ['careless reset', /the only copy of \S+ is deleted/],
   ['no room checks', /pushes \S+ over its eviction threshold/],
   ['late room checks', /stopped for a copy that never had room/],
   ['no undo', /keeps applications down/],

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { pick, randomInt, seededRandom } from '@flotilla/base';
-import { checkData, checkHealthy, unfinishedOn } from './checks.js';
+import { checkData, checkHealthy, unfinishedIn } from './checks.js';
 import { Operator, type Sabotage } from './operator.js';
 import { tickMs, World } from './world.js';
 
@@ -45,15 +45,6 @@ export async function simulate(seed: number, sabotage?: Sabotage): Promise<Simul
     tick();
     await pass(6_000);
 
-    if (random.next() < 0.25) {
-      const process = operator.run(pick(random, world.apiServers), 'flotilla retire n1', true);
-      process.fate = { kind: 'kill', requestsLeft: randomInt(random, 2, 25) };
-      // In release 0.5, these pods return to the node during the copy, and then write to the old directory.
-      if (sabotage === undefined && world.apps.some(({ toleratesCordon, volumes }) => toleratesCordon && volumes.length > 0))
-        process.fate.requestsLeft = Math.min(process.fate.requestsLeft, 8);
-      await finish();
-    }
-
     for (let i = 0; i < actions; i++) {
       operator.act();
       await pass(randomInt(random, 0, pick(random, [1_000, 10_000, 40_000, 90_000])));
@@ -65,12 +56,6 @@ export async function simulate(seed: number, sabotage?: Sabotage): Promise<Simul
     await finish();
     await pass(45_000);
     await followAdvice(world, operator, finish);
-
-    // Only its journal says that release 0.5 has cordoned a node.
-    const [first] = operator.processes;
-    const node = world.nodes.get('n1');
-    if (node && first?.machine.oldJournal && !world.apiServers.includes(first.machine))
-      world.put(world.nodes, { ...node, spec: {} });
     await pass(90_000);
 
     operator.formerMachines.bootAll();
@@ -86,11 +71,10 @@ export async function simulate(seed: number, sabotage?: Sabotage): Promise<Simul
 async function followAdvice(world: World, operator: Operator, finish: () => Promise<void>): Promise<void> {
   const { random } = world;
   for (let round = 0; round < adviceRoundsMax; round++) {
-    const listed = world.apiServers.flatMap((machine) =>
-      unfinishedOn(world, machine).map(({ command }) => ({ machine, command })),
-    );
-    if (listed.length === 0) return;
-    const { machine, command } = pick(random, listed);
+    const listed = unfinishedIn(world);
+    if (listed.length === 0 || world.apiServers.length === 0) return;
+    const machine = pick(random, world.apiServers);
+    const { command } = pick(random, listed);
     let next: string | undefined = pick(random, [command, 'flotilla cancel']);
     for (let attempts = 0; next !== undefined && attempts < 3; attempts++) {
       const process = operator.run(machine, next);

@@ -9,7 +9,6 @@ import {
   type Node,
   type Persisted,
   type Pod,
-  type UnfinishedOperation,
 } from '@flotilla/api';
 import { ManualClock, pick, type Random } from '@flotilla/base';
 import type { ClusterSettings } from '@flotilla/cluster';
@@ -35,8 +34,6 @@ export interface SimMachine {
   movedVolumes?: Readonly<Record<string, string | undefined>> | undefined;
   /** The number of writes in each volume's directory. */
   readonly disk: Map<string, number>;
-  /** What release 0.5 has left in its journal. */
-  oldJournal?: (UnfinishedOperation & { volumes: readonly string[]; to: string | undefined; done: number }) | undefined;
 }
 
 export interface App {

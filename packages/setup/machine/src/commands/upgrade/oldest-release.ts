@@ -1,0 +1,46 @@
+import { placeOf, type StateDir } from '@flotilla/cluster';
+import { ConfigError, flotillaVersion, isOlderVersion, unnumberedVersion } from '@flotilla/process';
+import { ControlClient } from '@flotilla/supervisor';
+
+/** The oldest release whose processes can run beside this one's. It upgrades every earlier release. */
+export const oldestRelease = { version: '0.9.0', commit: '8d1f1ba08' } as const;
+
+export function isTooOld(version: string): boolean {
+  return isOlderVersion(version, oldestRelease.version);
+}
+
+/** @param subject what runs a release that is too old, such as `vm1 runs 0.7.0` */
+export function tooOldError(subject: string): ConfigError {
+  const { version, commit } = oldestRelease;
+  return new ConfigError(
+    `${subject}, but Flotilla ${flotillaVersion} works only beside ${version} or later. Nothing was changed.
+Upgrade every machine to ${version} first. To build it, run this in a clone of Flotilla's repository:
+  git clone . ../flotilla-${version}
+  cd ../flotilla-${version}
+  git checkout ${commit}
+  scripts/pnpm dist
+Copy the directory dist to each machine. Then upgrade one at a time: store hosts, then control planes, then nodes. Run as root:
+  sh dist/install.sh
+If npm installed Flotilla there, run this instead:
+  npm install --global ./dist/flotilla-${version}.tgz
+  flotilla upgrade apply
+With a cluster file, one command in the new clone upgrades all machines:
+  scripts/flotilla create cluster -f PATH/TO/cluster.yaml --archive dist`,
+  );
+}
+
+/**
+ * A stopped state directory passes, because the data of every release opens.
+ * @throws ConfigError if the processes of a release that is too old run here
+ */
+export async function refuseOldProcesses(state: StateDir): Promise<void> {
+  const saved = state.load();
+  const supervisor = await new ControlClient(state).supervisor();
+  const isRunning = supervisor !== undefined || state.loadSupervisor() !== undefined;
+  const version = supervisor?.version ?? saved?.version ?? unnumberedVersion;
+  if (saved === undefined || !isRunning || !isTooOld(version)) return;
+
+  const place = placeOf(saved);
+  if (place !== undefined) throw tooOldError(`${place.host.name} runs ${version}`);
+  throw new ConfigError(`the cluster still runs Flotilla ${version}; run "flotilla down", then "flotilla up"`);
+}
