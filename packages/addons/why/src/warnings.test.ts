@@ -100,33 +100,6 @@ test('a failing renewal is reported while the old certificate is still valid, an
   );
 });
 
-test('an upgraded cluster that trusts its namespaces lists the objects that opting in affects', () => {
-  const system = make('Namespace', 'kube-system', {}, { annotations: { 'legacy.flotilla.local/trusted-namespaces': 'true' } });
-  const subsets = [{ addresses: [{ ip: '192.0.2.10' }] }];
-  const event = (name: string, reason: string, age: number) =>
-    make('Event', name + reason, {
-      reason,
-      lastTimestamp: ago(age),
-      involvedObject: { kind: 'Ingress', namespace: 'team', name },
-    });
-  const objects = [
-    make('Node', 'n1', { status: { addresses: [{ type: 'InternalIP', address: '192.0.2.10' }] } }),
-    make('Service', 'pinned', { spec: { externalIPs: ['192.0.2.10'] } }),
-    make('Service', 'agent', { spec: { selector: { app: 'agent' } } }),
-    make('Endpoints', 'agent', { subsets }),
-    make('Endpoints', 'by-hand', { subsets }),
-    event('copy', 'NeedsTrustedNamespaces', 9),
-    event('fixed', 'TrustedNamespacesNotNeeded', 5),
-    event('fixed', 'NeedsTrustedNamespaces', 9),
-  ];
-  assert.equal(causes(objects), '');
-  assert.match(clusterWarnings(viewOf([system]))[0]?.fix ?? '', /trusted-namespaces-"\. No object is affected/);
-  assert.match(
-    clusterWarnings(viewOf([system, ...objects]))[0]?.fix ?? '',
-    /create Service default\/pinned \(spec.externalIPs\), Endpoints default\/by-hand \(subsets.addresses\); Ingress team\/copy would/,
-  );
-});
-
 test('an operation on the cluster shows as running while its lock is renewed, and then as unfinished', () => {
   const entries = [{ name: 'retire n1', command: 'flotilla retire n1', step: 'evict', title: 'Evict its pods' }];
   const lease = (seconds: number) =>

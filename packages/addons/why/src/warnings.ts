@@ -22,7 +22,6 @@ import { isFirstAttempt } from './kinds/certificate.js';
 import { backupAgeDaysMax, warnAboveFraction } from './limits.js';
 import { removedSwitchWarnings } from './removed-switches.js';
 import { listText } from './text.js';
-import { trustWarnings } from './trusted-namespaces.js';
 import { conditionOf, type Disk, secondsSince, type View } from './view.js';
 
 /** Something that does no harm yet, but will if it is left alone. */
@@ -49,7 +48,6 @@ export function clusterWarnings(view: View): readonly Warning[] {
     ...backupCheckWarnings(view),
     ...acmeWarnings(view),
     ...gatewaySettingsWarnings(view),
-    ...trustWarnings(view),
     ...removedSwitchWarnings(view),
     ...operationWarnings(view),
     ...settingsWarnings(view),

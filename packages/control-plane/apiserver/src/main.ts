@@ -14,6 +14,10 @@ export const daemon = defineDaemon<ApiServerFlags>({
     checkFlags(flags);
     return [];
   },
+  async checkFiles(flags) {
+    (await import('./check-files.js')).checkFiles(flags);
+    return [];
+  },
   async run(flags, context) {
     const { runApiServer } = await import('./run.js');
     await runApiServer(flags, context);

@@ -5,10 +5,14 @@ import { logOptions } from './logging/log-flags.js';
 /**
  * Parses a daemon's flags and `--config` as its start does, without this process's environment, and starts nothing.
  * @param args flags of the form `--name=value`
- * @returns the settings that it would ignore
+ * @returns the settings that it would ignore, or with `checkFiles` the files that it would skip
  * @throws Error with the daemon's own message
  */
-export async function checkDaemon(daemon: Daemon, args: readonly string[]): Promise<readonly IgnoredSetting[]> {
+export async function checkDaemon(
+  daemon: Daemon,
+  args: readonly string[],
+  depth: 'check' | 'checkFiles' = 'check',
+): Promise<readonly IgnoredSetting[]> {
   const action = args.find((arg) => /^--(help|version)(=|$)/.test(arg));
   if (action !== undefined) throw new Error(`${action} makes the daemon exit`);
 
@@ -21,5 +25,7 @@ export async function checkDaemon(daemon: Daemon, args: readonly string[]): Prom
   logOptions(daemon.name, command);
 
   const isGiven = (option: string) => ![undefined, 'default'].includes(command.getOptionValueSource(option));
-  return [...ignored, ...((await daemon.check?.(command.opts() as never, isGiven)) ?? [])];
+  const options = command.opts() as never;
+  const ofCheck = (await daemon.check?.(options, isGiven)) ?? [];
+  return depth === 'check' ? [...ignored, ...ofCheck] : ((await daemon.checkFiles?.(options, isGiven)) ?? []);
 }

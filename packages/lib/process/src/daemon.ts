@@ -67,6 +67,11 @@ export interface Daemon {
    */
   check?(options: never, isGiven: IsGiven): Promise<readonly IgnoredSetting[]>;
   /**
+   * Like `check`, on the daemon's own machine, so that it also reads the files that its flags name.
+   * @returns the files that `run` would skip
+   */
+  checkFiles?(options: never, isGiven: IsGiven): Promise<readonly IgnoredSetting[]>;
+  /**
    * Runs until the context's signal aborts.
    * @param options the parsed flags, camel-cased as commander does
    * @param isGiven whether an option (`maxPods`) was set explicitly, even to its default value
@@ -80,7 +85,8 @@ const shutdownGraceMs = 15_000;
 
 /** Defines a daemon whose `run` receives typed options. Its `options(command)` must declare flags that match `Options`. */
 export function defineDaemon<Options>(
-  daemon: Omit<Daemon, 'run' | 'check'> & {
+  daemon: Omit<Daemon, 'run' | 'check' | 'checkFiles'> & {
+    checkFiles?(options: Options, isGiven: IsGiven): Promise<readonly IgnoredSetting[]>;
     check?(options: Options, isGiven: IsGiven): Promise<readonly IgnoredSetting[]>;
     run(options: Options, context: DaemonContext, isGiven?: IsGiven): Promise<void>;
   },

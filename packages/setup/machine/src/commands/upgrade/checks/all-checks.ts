@@ -1,6 +1,17 @@
 import type { UpgradeCheck } from './check.js';
+import { daemonSettingsCheck } from './daemon-settings.js';
+import { imageProxyCheck } from './image-proxy.js';
 import { oldContainers, oldMachines } from './old-releases.js';
+import { switchChecks } from './switches/index.js';
 import { unfinishedOperation, unfinishedRestore } from './unfinished-work.js';
 
 /** What `upgrade plan` and `upgrade apply` check on a machine that runs an earlier release, in the order of their output. */
-export const upgradeChecks: readonly UpgradeCheck[] = [oldMachines, oldContainers, unfinishedOperation, unfinishedRestore];
+export const upgradeChecks: readonly UpgradeCheck[] = [
+  oldMachines,
+  oldContainers,
+  unfinishedOperation,
+  unfinishedRestore,
+  daemonSettingsCheck,
+  imageProxyCheck,
+  ...switchChecks,
+];

@@ -1,0 +1,39 @@
+import { errorMessage } from '@flotilla/base';
+import { machineProcesses } from '@flotilla/cluster';
+import { checkDaemon, type IgnoredSetting } from '@flotilla/process';
+import type { UpgradeCheck, UpgradeFinding, UpgradeSite } from './check.js';
+
+const daemons = ['apiserver', 'scheduler', 'kubelet'] as const;
+
+/** Finds the flags and files of this machine with which a daemon of this release would not start. */
+export const daemonSettingsCheck: UpgradeCheck = {
+  name: 'DaemonSettings',
+  isBlocking: true,
+  async find(site) {
+    const findings: UpgradeFinding[] = [];
+    for (const name of daemons) {
+      try {
+        await skippedFiles(site, name);
+      } catch (error) {
+        findings.push({
+          object: `The ${name} of this machine`,
+          cause: `it would not start: ${errorMessage(error)}. Correct that file, or that setting on a control plane`,
+          fix: 'flotilla settings >settings.yaml && vi settings.yaml && flotilla change settings settings.yaml',
+        });
+      }
+    }
+    return findings;
+  },
+};
+
+/**
+ * The files that a daemon of this release would skip on this machine.
+ * @throws Error if it would not start
+ */
+export async function skippedFiles(
+  { state, saved, load }: UpgradeSite,
+  name: (typeof daemons)[number],
+): Promise<readonly IgnoredSetting[]> {
+  const spec = saved.machine && machineProcesses(saved.machine, state).find(({ component }) => component === name);
+  return spec === undefined ? [] : checkDaemon(await load(name), spec.args, 'checkFiles');
+}

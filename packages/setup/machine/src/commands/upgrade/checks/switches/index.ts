@@ -1,0 +1,26 @@
+import type { UpgradeCheck } from '../check.js';
+import { driverRolesCheck, namespaceUsersCheck, sessionRolesCheck } from './access.js';
+import { localBackendsCheck, sourceRangesCheck } from './networks.js';
+import { matchConditionsCheck, oldBehaviorsCheck, policyScopeCheck, timingCheck } from './remaining.js';
+import { sharedSitesCheck, siteCertificatesCheck } from './sites.js';
+import { proxiedServersCheck, webhookCertificatesCheck } from './webhooks.js';
+import { claimTemplatesCheck, podTemplatesCheck, storageClassesCheck } from './workloads.js';
+
+export const switchChecks: readonly UpgradeCheck[] = [
+  sharedSitesCheck,
+  localBackendsCheck,
+  webhookCertificatesCheck,
+  proxiedServersCheck,
+  matchConditionsCheck,
+  podTemplatesCheck,
+  storageClassesCheck,
+  sourceRangesCheck,
+  sessionRolesCheck,
+  driverRolesCheck,
+  siteCertificatesCheck,
+  namespaceUsersCheck,
+  claimTemplatesCheck,
+  policyScopeCheck,
+  oldBehaviorsCheck,
+  timingCheck,
+];

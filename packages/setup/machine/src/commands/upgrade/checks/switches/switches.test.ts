@@ -1,0 +1,202 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { createServer } from 'node:tls';
+import { definitions, type Persisted } from '@flotilla/api';
+import { FakeCluster } from '@flotilla/client/testing';
+import { StateDir } from '@flotilla/cluster';
+import { failedChecks } from '../../../../preflight/preflight.js';
+import { findingsOf } from '../../findings.js';
+import type { UpgradeSite } from '../check.js';
+import { imageProxyCheck } from '../image-proxy.js';
+import { switchChecks } from './index.js';
+
+const allSwitches = `trusted-namespaces unowned-hostnames local-backends lenient-webhooks ignore-proxy-variables lenient-cel ambiguous-ips
+  nonportable-input ignored-volume-settings single-family-source-ranges exec-with-get coarse-claim-status lenient-validating-policies`;
+
+function setUp(t: TestContext, switches = allSwitches) {
+  const cluster = FakeCluster.onVirtualTime();
+  const root = mkdtempSync(join(tmpdir(), 'flotilla-plan-'));
+  t.after(() => cluster.stop());
+  t.after(() => rmSync(root, { recursive: true }));
+
+  const put = (kind: string, key: string, fields: object = {}, metadata: object = {}): Persisted => {
+    const [name = '', namespace] = key.split('/').reverse();
+    const definition = definitions.find((each) => each.kind === kind && each.group !== 'events.k8s.io') ?? assert.fail(kind);
+    return cluster.storage.put(definition, {
+      apiVersion: '',
+      kind,
+      ...fields,
+      metadata: { name, ...(namespace && { namespace }), ...metadata },
+    });
+  };
+  const keep = (names: string) => {
+    const annotations = Object.fromEntries((names.match(/\S+/g) ?? []).map((name) => [`legacy.flotilla.local/${name}`, 'true']));
+    put('Namespace', 'kube-system', {}, { annotations });
+  };
+  keep(switches);
+
+  const saved = { version: '0.9.0', machine: { settings: { extraArgs: {}, serviceSubnet: '10.96.0.0/12' } } };
+  const site = { admin: cluster.client(), state: new StateDir(root), saved } as unknown as UpgradeSite;
+  const found = async (isBlocking = true) => {
+    const failed = await failedChecks(await findingsOf([...switchChecks, imageProxyCheck], site));
+    return failed.flatMap(({ warning, problem }) => (warning === isBlocking ? [] : problem)).join('\n');
+  };
+
+  const ingress = (key: string, metadata: object = {}) =>
+    put('Ingress', key, { spec: { rules: [{ host: 'shop.test' }] } }, metadata);
+  const report = ({ metadata: { namespace, name, uid } }: Pick<Persisted, 'metadata'>, reason: string, message: string) =>
+    put('Event', `${namespace}/${name}.${reason}`, {
+      reason,
+      message,
+      involvedObject: { apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', namespace, name, uid },
+    });
+  return { cluster, root, put, keep, found, ingress, report };
+}
+
+const trusted = 'this works only while the cluster keeps legacy.flotilla.local/trusted-namespaces: ';
+const needsHost = (guest: string) =>
+  `${trusted}host "shop.test" belongs to namespace "shop": its owner must add "${guest}" to the annotation gateway.flotilla.local/share-hosts of an Ingress for it, or …`;
+
+test('a shared host blocks, and its fix keeps the present and the other guests', async (t) => {
+  const { ingress, report, found } = setUp(t);
+  ingress('shop/web', { annotations: { 'gateway.flotilla.local/share-hosts': 'old' } });
+  for (const guest of ['blog', 'wiki']) report(ingress(`${guest}/web`), 'NeedsTrustedNamespaces', needsHost(guest));
+  const printed = await found();
+  assert.match(
+    printed,
+    /^Ingress blog\/web: .*\n.*kubectl -n shop annotate ingress web --overwrite \S+share-hosts=old,blog,wiki/,
+  );
+  assert.match(printed, /^Ingress wiki\/web: /m);
+});
+
+test('an event does not block once it is resolved, its object is replaced, or its switch is off', async (t) => {
+  const { cluster, ingress, report, found, keep } = setUp(t);
+  const blog = ingress('blog/web');
+  report(blog, 'NeedsTrustedNamespaces', needsHost('blog'));
+  keep('');
+  assert.equal(await found(), '');
+
+  keep(allSwitches);
+  report(blog, 'TrustedNamespacesNotNeeded', 'this no longer depends on trusted namespaces');
+  report({ metadata: { ...ingress('wiki/web').metadata, uid: 'earlier' } }, 'NeedsTrustedNamespaces', needsHost('wiki'));
+  assert.equal(await found(), '');
+
+  cluster.fault = (request) => (request.includes('/events') ? { code: 400, reason: 'BadRequest', message: 'no' } : undefined);
+  assert.match(await found(), /^could not check/);
+});
+
+test("with only unowned hostnames, the guest is found in the owner's event", async (t) => {
+  const { ingress, report, found } = setUp(t, 'unowned-hostnames');
+  report(
+    ingress('shop/web'),
+    'HostUsers',
+    'host "shop.test" is also named by Ingress "a/x", Ingress "blog/web" (without consent)',
+  );
+  assert.match(await found(), /^Ingress blog\/web: .*\n.*share-hosts=blog$/);
+});
+
+const template = (spec: object) => ({ spec: { template: { spec: { containers: [], ...spec } } } });
+const service = (loadBalancerSourceRanges: readonly string[]) => ({
+  spec: { type: 'LoadBalancer', ipFamilies: ['IPv4', 'IPv6'], loadBalancerSourceRanges },
+});
+const role = (resource: string, ...verbs: readonly string[]) => ({ rules: [{ apiGroups: ['*'], resources: [resource], verbs }] });
+const init = (restartPolicy?: string) =>
+  template({ initContainers: [{ name: 'i', restartPolicy, resizePolicy: [{ restartPolicy: 'RestartContainer' }] }] });
+const condition = (expression: string) => ({ spec: { matchConditions: [{ name: 'c', expression }] } });
+
+for (const [kind, key, stopped, ordinary, fix] of [
+  [
+    'Deployment',
+    'a/x',
+    template({ hostAliases: [{ ip: '010.0.0.1' }] }),
+    template({ hostAliases: [{ ip: '10.0.0.1' }] }),
+    /hostAliases\/0\/ip","value":"10\.0\.0\.1"/,
+  ],
+  ['CronJob', 'a/x', { spec: { jobTemplate: init() } }, { spec: { jobTemplate: init('Always') } }, /jobTemplate.*NotRequired/],
+  ['Service', 'a/x', service(['0.0.0.0/0']), service(['0.0.0.0/1', '128.0.0.0/1']), /128\.0\.0\.0\/1/],
+  ['Service', 'a/db', { spec: { externalName: '169.254.7.7' } }, { spec: { externalName: '192.0.2.7' } }, /edit service db/],
+  [
+    'StorageClass',
+    'x',
+    { provisioner: 'flotilla.local/folder', parameters: { a: 'b' } },
+    { provisioner: 'csi', parameters: { a: 'b' } },
+    /replace --force/,
+  ],
+  ['Role', 'a/x', role('pods/exec', 'get'), role('*', 'get'), /"resources":\["pods\/exec"\],"verbs":\["create"\]/],
+  ['Role', 'a/x', role('resourceclaims/status', 'update'), role('resourceclaims/status', 'get'), /resourceclaims\/driver/],
+  [
+    'ValidatingAdmissionPolicy',
+    'x',
+    condition('namespaceObject.metadata.name == "a"'),
+    condition('request.namespace == "a"'),
+    /edit/,
+  ],
+] as const) {
+  test(`a ${kind} that would change blocks with ${fix}, and an ordinary one does not`, async (t) => {
+    const { put, found, keep } = setUp(t);
+    put('RoleBinding', 'a/x', { roleRef: { kind: 'Role', name: 'x' } });
+    put('Ingress', 'a/x', { spec: { defaultBackend: { service: { name: 'db' } } } });
+    put(kind, key, ordinary);
+    assert.equal(await found(), '');
+
+    put(kind, key, stopped);
+    assert.ok((await found()).startsWith(`${kind} ${key}: `));
+    assert.match(await found(), fix);
+
+    keep('');
+    assert.equal(`${await found()}${await found(false)}`, '');
+  });
+}
+
+test('what keeps working is only reported', async (t) => {
+  const { put, found } = setUp(t, `${allSwitches} kubernetes-timing`);
+  put('Service', 'a/pinned', { spec: { externalIPs: ['192.0.2.10'] } });
+  put('ValidatingAdmissionPolicy', 'all', {
+    spec: { matchConstraints: { resourceRules: [{ apiGroups: ['*'], resources: ['*'] }] } },
+  });
+  assert.equal(await found(), '');
+  assert.match(await found(false), /a\/pinned \(spec.externalIPs\).*Policy all: .*did not check for CEL.*workaround/s);
+});
+
+async function serveWebhook(t: TestContext, root: string, ...extension: readonly string[]): Promise<number> {
+  const flags = 'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=hook.a.svc -keyout key -out cert';
+  execFileSync('openssl', [...flags.split(' '), ...extension], { cwd: root, stdio: 'ignore' });
+  const server = createServer({ key: readFileSync(join(root, 'key')), cert: readFileSync(join(root, 'cert')) }, (socket) =>
+    socket.on('error', () => {}),
+  );
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => server.close());
+  return (server.address() as AddressInfo).port;
+}
+
+test("a webhook's certificate blocks only if its name is just the common name", async (t) => {
+  const { put, found, root } = setUp(t);
+  put('ValidatingWebhookConfiguration', 'hook', { webhooks: [{ clientConfig: { service: { namespace: 'a', name: 'hook' } } }] });
+  put('Service', 'a/hook', { spec: { ports: [{ port: 443 }] } });
+  const serve = async (...extension: readonly string[]) => {
+    const ports = [{ port: await serveWebhook(t, root, ...extension) }];
+    const labels = { 'kubernetes.io/service-name': 'hook' };
+    put('EndpointSlice', 'a/hook', { addressType: 'IPv4', ports, endpoints: [{ addresses: ['127.0.0.1'] }] }, { labels });
+  };
+
+  await serve();
+  assert.match(await found(), /^ValidatingWebhookConfiguration hook: .*common name.*subjectAltName=DNS:hook\.a\.svc.*caBundle/s);
+  await serve('-addext', 'subjectAltName=DNS:hook.a.svc');
+  assert.equal(await found(), '');
+});
+
+test('a proxy for HTTP alone blocks until its fix has run', async (t) => {
+  const { found, root } = setUp(t, '');
+  writeFileSync(join(root, 'proxy.env'), 'HTTP_PROXY="http://user:secret@proxy.test:3128"\n');
+  const [, fix = ''] = (await found()).split('Fix: ');
+  assert.doesNotMatch(fix, /secret/);
+  execFileSync('sh', ['-c', fix]);
+  assert.equal(await found(), '');
+  assert.match(readFileSync(join(root, 'proxy.env'), 'utf8'), /^HTTPS_PROXY="http:\/\/user:secret@proxy.test:3128"$/m);
+});
