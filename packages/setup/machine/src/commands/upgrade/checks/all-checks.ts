@@ -1,5 +1,6 @@
 import type { UpgradeCheck } from './check.js';
 import { daemonSettingsCheck } from './daemon-settings.js';
+import { evictionThresholdsCheck } from './eviction-thresholds.js';
 import { imageProxyCheck } from './image-proxy.js';
 import { oldContainers, oldMachines } from './old-releases.js';
 import { switchChecks } from './switches/index.js';
@@ -13,5 +14,6 @@ export const upgradeChecks: readonly UpgradeCheck[] = [
   unfinishedRestore,
   daemonSettingsCheck,
   imageProxyCheck,
+  evictionThresholdsCheck,
   ...switchChecks,
 ];
