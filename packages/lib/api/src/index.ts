@@ -41,11 +41,14 @@ export {
   type TlsSecret,
 } from './conventions/acme-selection.js';
 export { alertAnnotations, alertNames } from './conventions/alerts.js';
+export { isExcludedFromBackups, isLocalDirectory } from './conventions/backed-up-volumes.js';
 export { backupChecksOf } from './conventions/backup-checks.js';
 export {
   type BackupVolume,
   backupAnnotations,
   backupScheduleLabel,
+  copyMethods,
+  type MountReport,
   type RestoredVolume,
   type VolumeNote,
   type VolumeUploadOptions,

@@ -1,5 +1,5 @@
 import type { BigIntStats } from 'node:fs';
-import { lstat, mkdir, realpath, stat, writeFile } from 'node:fs/promises';
+import { lstat, mkdir, opendir, realpath, stat, writeFile } from 'node:fs/promises';
 import { prepareSubPath } from './bind-mount.js';
 import { planLaunch } from './builtin/fallback/plan-launch.js';
 import { bindStaged } from './builtin/prepare/id-mapped-bind.js';
@@ -30,6 +30,7 @@ function volumeOperations(signal: AbortSignal) {
     makeFile: (path: string) => writeFile(path, '', { mode: 0o644, flag: 'a' }),
     copyUnchangedFiles: (volume: string, files: readonly ListedFile[], target: string) =>
       copyUnchangedFiles(volume, files, target, signal),
+    hasEntries,
     applyFsGroup,
     bindStaged,
     layOutRoot,
@@ -50,6 +51,11 @@ export interface OperationCall {
 
 export async function perform({ name, args }: OperationCall, signal: AbortSignal): Promise<unknown> {
   return Reflect.apply(volumeOperations(signal)[name], undefined, args);
+}
+
+async function hasEntries(directory: string, ignoredNames: readonly string[]): Promise<boolean> {
+  for await (const { name } of await opendir(directory)) if (!ignoredNames.includes(name)) return true;
+  return false;
 }
 
 function factsOf(stats: BigIntStats): FileFacts {

@@ -11,6 +11,10 @@ export const roomCheckBytes = 2 ** 20;
 export const remoteRoomCheckBytes = 64 * 2 ** 20;
 /** How long a failed upload waits for the kubelet to delete it. */
 export const cancelUploadMs = 10_000;
+/** The part of a disk that never holds a share's data during a restore. */
+export const optionalDataFreeShare = 0.15;
+/** How long the restore of a namespace waits for a pod to mount a claim that gets data. */
+export const mountWaitMs = 3 * 60_000;
 export const pageItems = 100;
 /** The pages that a backup reads. `itemsMax` is low, because large objects can follow small ones without notice. */
 export const exportPage = { bytes: 2 * 2 ** 20, itemsFirst: 4, itemsMax: 32 } as const;

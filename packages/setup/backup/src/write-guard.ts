@@ -1,7 +1,7 @@
 import { statfs } from 'node:fs/promises';
 import { type DiskSpace, missingSpace, noSpace, runningMarginShare, spareSpace } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
-import { roomCheckBytes } from './limits.js';
+import { optionalDataFreeShare, roomCheckBytes } from './limits.js';
 import { sizeText } from './reporter.js';
 
 export class NoRoomError extends ConfigError {}
@@ -11,6 +11,12 @@ export class NoRoomError extends ConfigError {}
  * @throws NoRoomError
  */
 export type WriteGuard = (bytes: number) => Promise<void>;
+
+/** For data that a restore can do without. It leaves half of the room, and stays clear of the default eviction thresholds. */
+export async function spareRoomGuard(directory: string): Promise<WriteGuard> {
+  const { bavail, blocks, bsize } = await statfs(directory);
+  return guardWrites(directory, { bytes: ((bavail + blocks * optionalDataFreeShare) * bsize) / 2, files: 0 });
+}
 
 /** Keeps `reserved` and a margin free on a directory's disk, also if others write to it meanwhile. */
 export function guardWrites(directory: string, reserved: DiskSpace = noSpace): WriteGuard {

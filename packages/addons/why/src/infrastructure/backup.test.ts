@@ -4,7 +4,7 @@ import { backupAnnotations } from '@flotilla/api';
 import { analyseCluster, analyseInfrastructure } from '../analysers.js';
 import { ago, make, viewOf } from '../testing/objects.js';
 
-const { host, overdueAfter, lastError, partial, longPause, restorePending, restoreChanges } = backupAnnotations;
+const { awaitsData, host, overdueAfter, lastError, partial, longPause, restorePending, restoreChanges } = backupAnnotations;
 
 test('why and status report failed, partial and overdue backups, and volumes that are not fully restored', () => {
   for (const analyse of [analyseCluster, analyseInfrastructure]) {
@@ -15,6 +15,8 @@ test('why and status report failed, partial and overdue backups, and volumes tha
     assert.deepEqual(reasons('ConfigMap', { [host]: 'cp', [lastError]: 'denied' }), ['BackupFailed']);
     assert.deepEqual(reasons('ConfigMap', { [host]: 'cp', [partial]: 'db is missing' }), ['BackupPartial']);
     assert.deepEqual(reasons('ConfigMap', { [host]: 'cp1', [longPause]: 'no room' }), ['BackupPausedLong']);
+    const claim = make('PersistentVolumeClaim', 'name', { spec: {} }, { annotations: { [awaitsData]: 'always' } });
+    assert.ok(analyse(viewOf([claim])).some(({ reason }) => reason === 'ClaimNotRestored'));
     assert.deepEqual(reasons('PersistentVolume', { [restoreChanges]: 'too long' }), ['VolumeRestoredPartly']);
     assert.deepEqual(reasons('PersistentVolume', { [restorePending]: 'Waiting.' }), ['VolumeNotRestored']);
     assert.deepEqual(reasons('PersistentVolume', { [restorePending]: '"flotilla retire n1" is moving it.' }), ['VolumeMoving']);

@@ -30,7 +30,7 @@ export function backupScheduleOf({ metadata: { annotations = {} } }: Persisted):
   };
 }
 
-/** Reports scheduled backups that failed, are partial or overdue, and PersistentVolumes that are not fully restored. */
+/** Reports scheduled backups that failed, are partial or overdue, and volumes that are not fully restored. */
 export function backupProblems(view: View): readonly Finding[] {
   return [
     ...(view.list(resourceTypes.configMaps, 'kube-system') ?? []).flatMap((status) => scheduleProblems(view, status)),
@@ -38,6 +38,7 @@ export function backupProblems(view: View): readonly Finding[] {
       ...pendingRestore(volume),
       ...partialRestore(volume),
     ]),
+    ...(view.list(resourceTypes.persistentVolumeClaims) ?? []).flatMap(awaitedData),
   ];
 }
 
@@ -111,6 +112,20 @@ export function pendingRestore(volume: Persisted): readonly Finding[] {
       evidence: [state],
       fix: 'Keep the control plane that ran "flotilla backup restore" running. If the volume waits for a node, join one or choose one.',
       command: kubectl(undefined, 'annotate', 'pv', name, `${backupAnnotations.restoreTo}=NODE`),
+    }),
+  ];
+}
+
+function awaitedData(claim: Persisted): readonly Finding[] {
+  const { name, namespace, annotations = {} } = claim.metadata;
+  if (annotations[backupAnnotations.awaitsData] === undefined) return [];
+  return [
+    finding(claim, {
+      reason: 'ClaimNotRestored',
+      cause: `The data of claim ${namespace}/${name} has not been restored yet`,
+      evidence: [annotations[backupAnnotations.restorePending] ?? []].flat(),
+      fix: `The data is written once a pod mounts the claim. If the restore has ended, run "flotilla backup restore BACKUP --namespace ${namespace}". If the claim's storage is gone, first delete the claim and its workload. To use the volume as it is, run the command below.`,
+      command: kubectl(namespace, 'annotate', 'pvc', name, `${backupAnnotations.awaitsData}-`),
     }),
   ];
 }

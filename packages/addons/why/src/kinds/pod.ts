@@ -127,6 +127,7 @@ function notSetUp(view: View, pod: Persisted<Pod>): readonly Finding[] {
 function setUpFix(pod: Pod, reason: string, message: string): string {
   const ofNode = nodeShortageFix(pod, message);
   if (ofNode !== undefined) return ofNode;
+  if (message.includes('still being restored')) return 'Wait for the restore. "flotilla status" says what the volume waits for.';
   return /Mount|Volume/.test(reason)
     ? 'Correct the volume, or create what it refers to.'
     : "Check the node's container runtime and network.";

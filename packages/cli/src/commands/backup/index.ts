@@ -48,7 +48,7 @@ type CreateFlags = PkiFlags & RepositoryFlags & { readonly recipient: readonly s
 const create = defineCommand<CreateFlags>({
   name: 'create',
   arguments: '[file]',
-  description: 'Save the store, the keys and all local volumes to a file, "-" or a repository; pods that use them pause briefly',
+  description: 'Save the store, the keys and the volumes to a file, "-" or a repository; pods pause briefly, except for shares',
   options(command) {
     addPkiFlag(command);
     addRepositoryFlags(command);
@@ -134,6 +134,7 @@ type RestoreFlags = PkiFlags &
     readonly restoreAccess: boolean;
     readonly schedule: boolean;
     readonly node: readonly string[];
+    readonly overwrite: readonly string[];
     readonly otherStateDirs: readonly string[];
   };
 
@@ -148,6 +149,11 @@ const restore = defineCommand<RestoreFlags>({
     command.option('-n, --namespace <name>', "create this namespace's missing objects and volumes in the running cluster");
     command.option('--restore-access', 'with --namespace: also create the role bindings that may have been withdrawn', false);
     command.option('--no-schedule', "do not continue the repository's backup schedule, as in a rehearsal beside the original");
+    listFlag(
+      command,
+      'overwrite',
+      "with --namespace: the claims on shares, hostPath or CSI volumes that get the backup's data even if they have data",
+    );
     listFlag(command, 'node', 'OLD=NEW: the node that gets the volumes of an old node');
     listFlag(command, 'other-state-dirs', 'used by Docker Compose: the state directories of the other control planes');
   },
@@ -156,6 +162,8 @@ const restore = defineCommand<RestoreFlags>({
     const { namespace, node: nodePairs, otherStateDirs, restoreAccess: restoresAccess } = flags;
     if (restoresAccess && namespace === undefined)
       throw new ConfigError('--restore-access needs --namespace; a new cluster always gets all access of the backup');
+    if (flags.overwrite.length > 0 && namespace === undefined)
+      throw new ConfigError('--overwrite needs --namespace; restore the cluster first, which leaves a share with data as it is');
     const isFile = name !== undefined && name !== '-' && flags.repository === undefined;
     if (isFile) await refuseSnapshot(name, flags.selection);
 
@@ -167,8 +175,9 @@ const restore = defineCommand<RestoreFlags>({
         throw new ConfigError('--namespace restores into a running cluster; run it on a control plane');
       const holder = `"flotilla backup restore --namespace ${namespace}"`;
       await takeLock(`${state.root} namespace ${namespace}`, { holder, waitMs: lockWaitMs, print: console.error });
+      const reopen = name === '-' ? undefined : () => sourceOf(name, flags, reporter, { isForRestore: true });
       await withControlPlane(state, (plane) =>
-        restoreNamespace(plane, source, { namespace, nodePairs, restoresAccess, reporter }),
+        restoreNamespace(plane, source, { namespace, nodePairs, restoresAccess, overwrite: flags.overwrite, reopen, reporter }),
       );
       return 0;
     }
@@ -222,6 +231,6 @@ const task = defineCommand<PkiFlags>({
 
 export const backup: SubcommandGroup = {
   name: 'backup',
-  description: 'Back up and restore the store, the keys and local volumes',
+  description: 'Back up and restore the store, the keys and the volumes',
   subcommands: [create, list, verify, restore, schedule, now, unschedule, task],
 };

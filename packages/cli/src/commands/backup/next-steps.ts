@@ -12,6 +12,13 @@ export function omissionsText({ manifest, leftBehind = [] }: PreparedRestore): s
     `loaded images that no workload named, static pod manifests, and the Nodes ${manifest.nodes.map(({ name }) => name).join(', ')}. Other pods are scheduled again.`,
     'Volumes are copied to the nodes as they become ready, and get new paths; "flotilla status" lists those that remain or lack files.',
   ];
+  const inPlace = manifest.volumes.flatMap(({ isInPlace, claim }) =>
+    isInPlace && claim ? `${claim.namespace}/${claim.name}` : [],
+  );
+  if (inPlace.length > 0) {
+    lines.push(`These claims keep their storage, and get the backup's data only if that is empty: ${inPlace.join(', ')}.`);
+    lines.push('If the original cluster still runs, the pods of both clusters write to its shares.');
+  }
   if (leftBehind.length > 0) {
     lines.push("The machines' own settings, labels and taints are not restored. Set those that still apply again:");
     lines.push(...leftBehind.map((line) => `  ${line}`));

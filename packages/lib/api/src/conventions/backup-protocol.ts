@@ -9,7 +9,14 @@ export const backupAnnotations = {
   hookTimeout: 'backup.flotilla.local/hook-timeout',
   /** Claim annotation: `true` if its application replicates the data. Backups skip it, and it is created again, empty, when it is lost. */
   replicated: 'backup.flotilla.local/replicated',
-  /** Marks a PersistentVolume whose data has not been restored to a node yet. The value is the reason. */
+  /** Claim annotation: how backups copy its volume, if not in the default way. One of `live`, `pause` and `never`. */
+  copy: 'backup.flotilla.local/copy',
+  /**
+   * Marks a claim whose own storage gets a backup's data once a pod mounts it. With `if-empty`, containers wait while the
+   * volume has no data. With `always`, they wait in any case, because the data is unfinished or is to be replaced.
+   */
+  awaitsData: 'backup.flotilla.local/awaits-data',
+  /** Marks a PersistentVolume whose data has not been restored to a node yet, or accompanies `awaitsData`. The value is the reason. */
   restorePending: 'backup.flotilla.local/restore-pending',
   /** PersistentVolume annotation: the node to which a pending restore writes the data. */
   restoreTo: 'backup.flotilla.local/restore-to',
@@ -42,11 +49,22 @@ export const backupAnnotations = {
 /** Labels the ConfigMaps that have the status of backup schedules. */
 export const backupScheduleLabel = 'backup.flotilla.local/schedule';
 
-/** A local PersistentVolume, in a request to the kubelet's `/volumeBackups`. */
+/** `live` pauses nothing. `brief-pause` leaves the volume out if `pause` would take long. */
+export const copyMethods = ['live', 'brief-pause', 'pause'] as const;
+
+/** A PersistentVolume, in a request to the kubelet's `/volumeBackups` or `/claimMounts`. */
 export interface BackupVolume {
   readonly name: string;
   readonly claim?: { readonly namespace: string; readonly name: string } | undefined;
+  /** Without one, the volume must be a local directory, and is copied as with `pause`. */
+  readonly method?: (typeof copyMethods)[number] | undefined;
 }
+
+/** The response of `/claimMounts/inspect`: what a node has mounted for a claim. */
+export type MountReport =
+  | { readonly state: 'unmounted' }
+  | { readonly state: 'unusable'; readonly reason: string }
+  | { readonly state: 'mounted'; readonly isNetwork: boolean; readonly hasData: boolean };
 
 /**
  * The frame types in the response of `/volumeBackups/copy`. A frame is a type byte, a big-endian
@@ -64,6 +82,8 @@ export interface VolumeNote {
   readonly isError: boolean;
   /** Whether it says why pods were paused for longer than their changes took to copy. */
   readonly isLongPause?: boolean;
+  /** Whether the volume's data is left out. */
+  readonly isMissing?: boolean;
 }
 
 /** In the request that begins an upload. */

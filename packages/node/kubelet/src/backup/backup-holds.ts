@@ -3,7 +3,8 @@ import { podUid } from '../pod-model/pod-state.js';
 
 /** A volume backup in progress. A node has at most one. */
 export interface BackupHold {
-  readonly volumes: readonly BackupVolume[];
+  /** Those that are still being copied. */
+  volumes: readonly BackupVolume[];
   /** The UIDs of the paused pods. */
   readonly paused: Set<string>;
   readonly aborter: AbortController;

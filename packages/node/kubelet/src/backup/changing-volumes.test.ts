@@ -77,7 +77,7 @@ function setUp(t: TestContext, mode: Mode, tree: ChangingTree, fault?: Fault) {
     rootDir,
     holds: new BackupHolds(),
     thresholds: mode === 'hook without room' ? noRoom : [],
-    claims: { locals: () => [] },
+    claims: { locals: () => [], known: (_, source) => source },
     log: silentLogger,
     pods: () => [pod],
     clock: systemClock,

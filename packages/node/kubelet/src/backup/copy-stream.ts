@@ -75,22 +75,40 @@ export class CopyStream {
     const startMs = clock.monotonicMs();
     const allowStarts = holds.keepWritersOut();
     this.#terminatingBefore = new Set(this.#terminating().map(keyOf));
-    this.#isInHook = true;
     try {
       const pods = writersOf(this.#deps, this.hold.volumes);
-      const betweenHooks = () => {
-        this.#isInHook = false;
-        return copy().finally(() => {
-          this.#isInHook = true;
-        });
-      };
-      for (const message of await whileQuiesced(this.#deps, pods, this.hold, betweenHooks)) this.note({ message, isError: true });
+      await this.#inHooks((between) => whileQuiesced(this.#deps, pods, this.hold, between), copy);
       log.info({ pods: pods.map(keyOf), durationMs: Math.round(clock.monotonicMs() - startMs) }, 'quiesced pods for a backup');
     } finally {
-      this.#isInHook = false;
       this.#terminatingBefore = undefined;
       allowStarts();
     }
+  }
+
+  /** Runs `copy` between the hooks of these pods. No pod is paused, or kept from starting. */
+  async betweenHooks(pods: readonly Pod[], copy: () => Promise<void>): Promise<void> {
+    await this.#inHooks((between) => whileQuiesced(this.#deps, pods, this.hold, between, { mayPause: false }), copy);
+  }
+
+  async #inHooks(run: (between: () => Promise<void>) => Promise<readonly string[]>, copy: () => Promise<void>): Promise<void> {
+    const between = () => {
+      this.#isInHook = false;
+      return copy().finally(() => {
+        this.#isInHook = true;
+      });
+    };
+    this.#isInHook = true;
+    try {
+      for (const message of await run(between)) this.note({ message, isError: true });
+    } finally {
+      this.#isInHook = false;
+    }
+  }
+
+  /** Sends a volume without data. */
+  leaveOut({ name }: BackupVolume, message: string): void {
+    this.note({ volume: name, message, isError: true, isMissing: true });
+    writeFrame(this.#request.output, volumeFrames.endOfVolume);
   }
 
   async write(chunk: Buffer): Promise<void> {

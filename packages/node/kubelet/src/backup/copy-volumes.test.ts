@@ -57,7 +57,7 @@ async function setUp(t: TestContext, annotations: Record<string, string> = {}, h
     rootDir,
     holds: new BackupHolds(),
     thresholds: hasRoom ? [] : [{ signal: 'nodefs.available', least: { fraction: 1 } } as never],
-    claims: { locals: () => [] },
+    claims: { locals: () => [], known: (_, source) => source },
     log: silentLogger,
     pods: () => pods,
     clock: { ...systemClock, after: (ms, run) => (ms < heartbeatMs ? systemClock : clock).after(ms, run) },
@@ -281,7 +281,7 @@ test('a directory that cannot be read fails its own copy with the reason, and do
 test("a local volume below a private host path is read from the node's own directory", async (t) => {
   const { deps } = await setUp(t, {}, true);
   const directoryFor = (path: string) => {
-    const claims = { locals: () => [{ podUid: 'uid', name: 'a', path, pvcRef: volume('a').claim }] };
+    const claims = { ...deps.claims, locals: () => [{ podUid: 'uid', name: 'a', path, pvcRef: volume('a').claim }] };
     return requireDirectory({ ...deps, claims, hostPaths: { private: [tmpdir()], shared: [] } }, volume('a'));
   };
   const redirected = join(deps.rootDir, 'host', tmpdir());

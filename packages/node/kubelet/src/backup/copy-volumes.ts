@@ -1,18 +1,23 @@
 import type { Writable } from 'node:stream';
-import type { BackupVolume } from '@flotilla/api';
-import { errorMessage } from '@flotilla/base';
+import { type BackupVolume, backupAnnotations } from '@flotilla/api';
+import { errorMessage, mebibytesText } from '@flotilla/base';
 import { keyOf } from '@flotilla/client';
 import { VolumeNotResponding } from '@flotilla/runtimes';
+import { whileMounted } from './claim-mounts.js';
 import { CopyStream } from './copy-stream.js';
+import { bytesOf } from './file-listing.js';
+import { briefPauseMax } from './limits.js';
 import { packLiveVolume, packPausedVolume } from './live-volume.js';
 import { requireDirectory, type VolumeBackupDeps, writersOf } from './node-volumes.js';
 import { hasPreHook } from './quiesce.js';
+import { sendShare } from './shares.js';
 import { type Staging, whileRoomLasts, withPrecopies } from './staging.js';
 import { packVolume } from './tar.js';
 
 /**
  * Writes a consistent copy of the volumes as `volumeFrames`. The pods are paused while a copy on this node is brought up to date. If
  * there can be none, they are paused while the volumes are sent, as long as the client is connected and making progress. Never rejects.
+ * @param volumes one that is read live, or a group in which those with a `brief-pause` come last
  * @param takesNotes whether the client knows the frame type `note`; otherwise every error fails the copy
  */
 export function copyVolumes(
@@ -21,23 +26,62 @@ export function copyVolumes(
   output: Writable,
   takesNotes: boolean,
 ): Promise<void> {
-  return CopyStream.respond(deps, { volumes, output, takesNotes }, async (stream) => {
-    // No pod can use a volume without a claim.
-    if (volumes.some(({ claim }) => claim !== undefined)) {
-      const obstacle = await sendStaged(deps, stream);
-      if (obstacle === undefined) return;
-      noteLongPause(deps, stream, `for the whole upload, because ${obstacle}`);
+  return CopyStream.respond(deps, { volumes, output, takesNotes }, (stream) =>
+    whileMounted(deps, stream.hold, async () => {
+      const [first] = volumes;
+      await (first?.method === 'live' ? sendShare(deps, stream, first) : sendConsistent(deps, stream));
+    }),
+  );
+}
+
+async function sendConsistent(deps: VolumeBackupDeps, stream: CopyStream): Promise<void> {
+  const { volumes } = stream.hold;
+  // No pod can use a volume without a claim.
+  if (volumes.some(({ claim }) => claim !== undefined)) {
+    const obstacle = await sendStaged(deps, stream);
+    if (obstacle === undefined) return;
+    if (mustBeBrief(deps, stream)) return sendWithoutBrief(deps, stream, obstacle);
+    noteLongPause(deps, stream, `for the whole upload, because ${obstacle}`);
+  }
+
+  await stream.whileQuiesced(async () => {
+    for (const volume of volumes) {
+      const directory = await requireDirectory(deps, volume);
+      const tar = mayChange(deps, volume)
+        ? await packLiveVolume(directory, stream.signal)
+        : await packPausedVolume(directory, () => packVolume(directory, { mayChange: false }), stream.signal);
+      await stream.send(volume, tar);
     }
-    await stream.whileQuiesced(async () => {
-      for (const volume of volumes) {
-        const directory = await requireDirectory(deps, volume);
-        const tar = mayChange(deps, volume)
-          ? await packLiveVolume(directory, stream.signal)
-          : await packPausedVolume(directory, () => packVolume(directory, { mayChange: false }), stream.signal);
-        await stream.send(volume, tar);
-      }
-    });
   });
+}
+
+const isBrief = ({ method }: BackupVolume) => method === 'brief-pause';
+
+/** Whether a pod would be paused for a volume whose owner has not accepted a long pause. */
+function mustBeBrief(deps: VolumeBackupDeps, { hold: { volumes } }: CopyStream): boolean {
+  return volumes.some(isBrief) && !writersOf(deps, volumes).every(hasPreHook);
+}
+
+async function sendWithoutBrief(deps: VolumeBackupDeps, stream: CopyStream, obstacle: string): Promise<void> {
+  const { hold } = stream;
+  const brief = hold.volumes.filter(isBrief);
+  hold.volumes = hold.volumes.filter((volume) => !isBrief(volume));
+  if (hold.volumes.length > 0) await sendConsistent(deps, stream);
+
+  const fix = `give them a pre-hook, or annotate the claim with ${backupAnnotations.copy}=pause, live or never`;
+  for (const volume of brief) stream.leaveOut(volume, `its pods would be paused for long, because ${obstacle}; ${fix}`);
+}
+
+/** @throws Error if too much of a `brief-pause` volume has no copy yet */
+async function requireLittleLeft(stages: Staging['stages']): Promise<void> {
+  for (const { volume, copy } of stages) {
+    if (!isBrief(volume)) continue;
+    const { settled, recent } = await copy.survey();
+    const left = [...settled, ...recent];
+    const bytes = copy.hasReflinks ? 0 : bytesOf(left);
+    if (bytes > briefPauseMax.bytes || left.length > briefPauseMax.files)
+      throw new Error(`${mebibytesText(bytesOf(left))} in ${left.length} files cannot be copied in advance`);
+  }
 }
 
 /** @returns why there can be no copy on this node; nothing has been sent then */
@@ -45,6 +89,8 @@ async function sendStaged(deps: VolumeBackupDeps, stream: CopyStream): Promise<s
   // A failure of a hook or of the pause would recur, and data that has been sent cannot be taken back.
   let canFallBack = true;
   const send = async ({ stages, isHindered, signal }: Staging) => {
+    if (mustBeBrief(deps, stream)) await requireLittleLeft(stages);
+
     // A reflink first writes the file's dirty pages. The second flush takes those that the first gave time for.
     for (const { copy } of [...stages, ...stages]) if (copy.hasReflinks) await copy.flush();
 

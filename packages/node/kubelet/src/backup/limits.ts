@@ -26,6 +26,8 @@ export const settleMs = 2_000;
 /** Less than this is copied during the pause, where it takes some tens of milliseconds. */
 export const precopyMin = { bytes: 16 * 2 ** 20, files: 500 } as const;
 export const precopyPassesMax = 4;
+/** The most that a `brief-pause` leaves to be copied during the pause: a few seconds on a slow disk. */
+export const briefPauseMax = { bytes: 256 * 2 ** 20, files: 10_000 } as const;
 /** find gives up if a deep directory moves while it is inside. */
 export const listingAttemptsMax = 3;
 /** How often the volume of a running pod is copied, until a copy has every file. Pooled files are not copied again. */

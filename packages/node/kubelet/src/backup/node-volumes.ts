@@ -6,6 +6,7 @@ import type { Threshold } from '../configuration/eviction-thresholds.js';
 import type { ClaimedVolumes } from '../volumes/claims.js';
 import { type HostPathRules, HostPaths } from '../volumes/host-paths.js';
 import { type BackupHolds, writesTo } from './backup-holds.js';
+import { mountsOf, usableDirectory } from './claim-mounts.js';
 import type { QuiesceDeps } from './quiesce.js';
 
 export interface VolumeBackupDeps extends QuiesceDeps {
@@ -14,7 +15,7 @@ export interface VolumeBackupDeps extends QuiesceDeps {
   readonly imageDir?: string;
   readonly hostPaths?: HostPathRules | undefined;
   readonly holds: BackupHolds;
-  readonly claims: Pick<ClaimedVolumes, 'locals'>;
+  readonly claims: Pick<ClaimedVolumes, 'locals' | 'known'>;
   readonly log: Logger;
   /** A staged copy keeps clear of these. */
   readonly thresholds: readonly Threshold[];
@@ -26,10 +27,12 @@ export interface VolumeBackupDeps extends QuiesceDeps {
  * Returns a volume's directory, if this node provisioned the volume or a pod here uses it. Clients cannot
  * supply arbitrary paths.
  */
-async function directoryOf(
-  { rootDir, claims, hostPaths }: VolumeBackupDeps,
-  { name, claim }: BackupVolume,
-): Promise<string | undefined> {
+async function directoryOf(deps: VolumeBackupDeps, volume: BackupVolume): Promise<string | undefined> {
+  const [mount] = volume.method === undefined ? [] : await mountsOf(deps, volume);
+  if (mount !== undefined) return usableDirectory(deps, mount);
+
+  const { rootDir, claims, hostPaths } = deps;
+  const { name, claim } = volume;
   const inUse = claims.locals().find(({ pvcRef }) => pvcRef.namespace === claim?.namespace && pvcRef.name === claim.name);
   const path = inUse === undefined ? join(rootDir, 'volumes', name) : new HostPaths(rootDir, hostPaths).actualPath(inUse.path);
   // tar and find examine nested mount points too, and no pod may be paused for a copy that would hang.
@@ -52,7 +55,7 @@ async function belongsInPlan(deps: VolumeBackupDeps, volume: BackupVolume): Prom
 
 export async function requireDirectory(deps: VolumeBackupDeps, volume: BackupVolume): Promise<string> {
   const directory = await directoryOf(deps, volume);
-  if (directory === undefined) throw new Error(`volume ${volume.name} no longer exists; try again`);
+  if (directory === undefined) throw new Error(`volume ${volume.name} no longer exists, or its pod has stopped; try again`);
   return directory;
 }
 
@@ -65,17 +68,20 @@ export function writersOf(deps: VolumeBackupDeps, volumes: readonly BackupVolume
 
 /**
  * Groups the volumes that share a pod, such as a database's data and its log, which must be copied
- * in one pause. Volumes that this node lacks are left out.
+ * in one pause. A volume that is read live stays alone. Volumes that this node lacks are left out.
  */
 export async function planCopies(
   deps: VolumeBackupDeps,
   volumes: readonly BackupVolume[],
 ): Promise<readonly (readonly string[])[]> {
   const belongs = await Promise.all(volumes.map((volume) => belongsInPlan(deps, volume)));
-  let groups = volumes.filter((_, index) => belongs[index]).map((volume) => [volume]);
+  const present = volumes.filter((_, index) => belongs[index]);
+  const live = present.filter(({ method }) => method === 'live').map((volume) => [volume]);
+
+  let groups = present.filter(({ method }) => method !== 'live').map((volume) => [volume]);
   for (const pod of writersOf(deps, groups.flat())) {
     const shared = groups.filter((group) => group.some((volume) => writesTo(pod, volume)));
     groups = [...groups.filter((group) => !shared.includes(group)), shared.flat()];
   }
-  return groups.map((group) => group.map(({ name }) => name));
+  return [...groups, ...live].map((group) => group.map(({ name }) => name));
 }

@@ -23,6 +23,7 @@ export async function whileQuiesced(
   pods: readonly Pod[],
   hold: BackupHold,
   copy: () => Promise<void>,
+  { mayPause } = { mayPause: true },
 ): Promise<readonly string[]> {
   const begun: Hooks[] = [];
   const failures: unknown[] = [];
@@ -34,7 +35,7 @@ export async function whileQuiesced(
       if (!(await runHook(deps.runtime, hooks, 'pre'))) toPause.push(hooks.pod);
       hold.aborter.signal.throwIfAborted();
     }
-    await whilePaused(deps, toPause, hold, copy);
+    await whilePaused(deps, mayPause ? toPause : [], hold, copy);
     isCopied = true;
   } catch (error) {
     failures.push(hold.aborter.signal.reason ?? error);

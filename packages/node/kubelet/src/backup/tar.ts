@@ -30,6 +30,11 @@ const commonFlags = ['--file=-', '--numeric-owner', '--xattrs', ...attributes.ma
 /** Matches the paths that tar could archive, but not extract. */
 const tooLong = `${'?'.repeat(pathBytesMax + 1)}*`;
 const vanishedEntry = /: (?:No such file or directory|Not a directory|Too many levels of symbolic links)$/;
+/** What tar reports of a file that another process, or another client of a share, changes meanwhile. */
+const changedEntry = /: (?:Stale file handle|File shrank by \d+ bytes?; padding with zeros|Cannot readlink: Invalid argument)$/;
+/** An NFS client keeps a deleted file under such a name while it is open. */
+const deletedOnNfs = `*/.nfs${'[0-9a-f]'.repeat(24)}`;
+const skippedEntry = /: (?:socket ignored|file is on a different filesystem; not dumped)$/;
 const filesChangedExitCode = 1;
 /** The exit codes with which env(1) says that it has not run its program. */
 const envFailures = [125, 126, 127];
@@ -47,6 +52,8 @@ const permanentErrors = [
 interface PackOptions {
   /** Whether files may change or vanish meanwhile. The archive can then lack moved files; see `LiveVolume`. */
   readonly mayChange: boolean;
+  /** With `mayChange`: no change makes the archive partial, and it gets no index. */
+  readonly acceptsChanges?: boolean;
   /** A file with the paths to leave out, one on each line. */
   readonly exclusions?: string;
 }
@@ -55,7 +62,8 @@ interface PackOptions {
  * Archives a directory. GNU tar opens each entry relative to its parent's descriptor and with
  * `O_NOFOLLOW`, so a running container cannot redirect it with a symlink.
  */
-export function packVolume(directory: string, { mayChange, exclusions }: PackOptions): Tar {
+export function packVolume(directory: string, { mayChange, acceptsChanges = false, exclusions }: PackOptions): Tar {
+  const isIndexed = mayChange && !acceptsChanges;
   const index: TarIndex = new Map();
   const args = [
     `--directory=${directory}`,
@@ -66,8 +74,9 @@ export function packVolume(directory: string, { mayChange, exclusions }: PackOpt
     '--blocking-factor=128',
     '--one-file-system',
     // tar names the mounts that it skips only if it is verbose.
-    ...(mayChange ? indexFlags : ['--verbose', '--index-file=/dev/null']),
+    ...(isIndexed ? indexFlags : ['--verbose', '--index-file=/dev/null']),
     ...['--anchored', `--exclude=${tooLong}`],
+    ...(acceptsChanges ? [`--exclude=${deletedOnNfs}`] : []),
     ...(exclusions === undefined ? [] : ['--no-wildcards', `--exclude-from=${exclusions}`]),
     ...(mayChange ? ['--warning=no-file-changed', '--warning=no-file-removed'] : []),
     // Make the archive reproducible, so that a backup repository can deduplicate unchanged files.
@@ -75,12 +84,20 @@ export function packVolume(directory: string, { mayChange, exclusions }: PackOpt
     '--pax-option=exthdr.name=%d/PaxHeaders/%f,delete=atime,delete=ctime',
     '.',
   ];
-  const tar = run('tar', args, { consume: (line) => addMember(index, line) });
+  const changed = new Messages();
+  let hasChanged = false;
+  const acceptChange = (line: string) => {
+    if (changedEntry.test(line)) changed.add(line);
+    else if (!vanishedEntry.test(line)) return false;
+    hasChanged = true;
+    return true;
+  };
+  const tar = run('tar', args, { consume: acceptsChanges ? acceptChange : (line) => addMember(index, line) });
 
   // tar does not name the files that it excludes.
   let hasLostEntries = false;
   const consume = (line: string) => {
-    const isExpected = mayChange && vanishedEntry.test(line);
+    const isExpected = (mayChange && vanishedEntry.test(line)) || (acceptsChanges && changedEntry.test(line));
     hasLostEntries ||= isExpected;
     return isExpected;
   };
@@ -91,7 +108,8 @@ export function packVolume(directory: string, { mayChange, exclusions }: PackOpt
   });
 
   const exited = Promise.all([tar.exit, find.exit]).then(([{ code, stderr }, found]): TarResult => {
-    const isClean = code === 0 || (code === filesChangedExitCode && mayChange);
+    const hasOnlyChanges = hasChanged && stderr.hasReachedEnd && stderr.list().every((line) => skippedEntry.test(line));
+    const isClean = code === 0 || (code === filesChangedExitCode && mayChange) || hasOnlyChanges;
     const isUsable = isClean || code === filesChangedExitCode || stderr.hasReachedEnd;
     const failed = isUsable ? found.code === undefined && found.stderr : stderr;
     const [findError] = found.stderr.list();
@@ -99,9 +117,9 @@ export function packVolume(directory: string, { mayChange, exclusions }: PackOpt
     if (isClean && !hasSearchedAll)
       excluded.add(`failed to look for paths that are too long: ${findError ?? `find ended with ${found.code}`}`);
     return {
-      ...(mayChange && { index }),
+      ...(isIndexed && { index }),
       ...(failed && { failure: failed.toError() }),
-      messages: [...excluded.list(), ...stderr.list()],
+      messages: [...excluded.list(), ...stderr.list(), ...changed.list()],
       isPartial: !isClean || excluded.list().length > 0,
     };
   });
@@ -122,11 +140,12 @@ export function packVolume(directory: string, { mayChange, exclusions }: PackOpt
 /**
  * Extracts an archive. GNU tar rejects `..`, strips leading slashes, and creates escaping symlinks last. This
  * prevents writes outside the directory only if it has no symlinks and no other process can modify it.
+ * @param launcher a command that runs tar, and confines it otherwise
  */
-export function unpackVolume(directory: string): Tar {
+export function unpackVolume(directory: string, launcher: readonly string[] = []): Tar {
   // --ignore-zeros reads to the end of the input, so that writing the padding cannot fail.
   const flags = ['--extract', '--same-owner', '--same-permissions', '--ignore-zeros', '--warning=no-timestamp'];
-  const tar = run('tar', [`--directory=${directory}`, ...commonFlags, ...flags]);
+  const tar = run('tar', [`--directory=${directory}`, ...commonFlags, ...flags], { launcher });
   const ended = tar.exit.then(({ code, stderr }): TarResult => {
     const isUsable = code === 0 || (stderr.hasReachedEnd && stderr.unexpected === undefined);
     return { ...(!isUsable && { failure: stderr.toError() }), messages: stderr.list(), isPartial: stderr.list().length > 0 };
@@ -165,13 +184,19 @@ class Messages {
 interface RunOptions {
   /** The working directory. env(1) enters it, because `spawn` would block this process while the directory does not respond. */
   readonly directory?: string;
+  readonly launcher?: readonly string[];
   /** Gets each line of stderr, and returns true if that is no message for the user. */
   consume?(line: string): boolean;
 }
 
-function run(program: 'tar' | 'find', args: readonly string[], { directory, consume }: RunOptions = {}) {
+function run(program: 'tar' | 'find', args: readonly string[], { directory, launcher = [], consume }: RunOptions = {}) {
   const env = { PATH: process.env['PATH'], LC_ALL: 'C' }; // A minimal environment, so that tar does not inherit TAR_OPTIONS.
-  const [file = '', ...rest] = [...(directory === undefined ? [] : ['env', `--chdir=${directory}`]), program, ...args];
+  const [file = '', ...rest] = [
+    ...launcher,
+    ...(directory === undefined ? [] : ['env', `--chdir=${directory}`]),
+    program,
+    ...args,
+  ];
   const child = requireStdio(spawn(file, rest, { env }));
   const stderr = new Messages();
   createInterface(child.stderr).on('line', (line) => {
@@ -183,7 +208,7 @@ function run(program: 'tar' | 'find', args: readonly string[], { directory, cons
       stderr.unexpected = message;
       resolve({ stderr });
     };
-    child.once('error', (error) => fail(`${error.message}; install GNU ${program} on the node`));
+    child.once('error', (error) => fail(`${error.message}; install ${launcher[0] ?? `GNU ${program}`} on the node`));
     child.once('close', (code, signal) => {
       if (code === null) fail(`${program} ended with ${signal}`);
       else if (directory !== undefined && envFailures.includes(code)) fail(stderr.toError().message);

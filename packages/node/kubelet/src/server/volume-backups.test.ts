@@ -31,7 +31,7 @@ function setUp(t: TestContext) {
     runtime: {} as never, // The runtime is never called, because no pod runs in this test.
     holds: new BackupHolds(),
     thresholds: [],
-    claims: { locals: () => [] },
+    claims: { locals: () => [], known: (_, source) => source },
     clock: new ManualClock(),
     log: silentLogger,
     pods: () => [],

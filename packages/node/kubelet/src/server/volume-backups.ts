@@ -1,10 +1,12 @@
 import { join } from 'node:path';
 import type { Writable } from 'node:stream';
-import type { BackupVolume, VolumeUploadOptions } from '@flotilla/api';
+import { type BackupVolume, copyMethods, type VolumeUploadOptions } from '@flotilla/api';
 import { removeTree } from '@flotilla/runtimes';
 import type { FastifyInstance, FastifyReply } from 'fastify';
+import { inspectMount } from '../backup/claim-mounts.js';
 import { copyVolumes } from '../backup/copy-volumes.js';
 import { IncrementalCopies } from '../backup/incremental-copies.js';
+import { MountFills } from '../backup/mount-fills.js';
 import { planCopies, type VolumeBackupDeps } from '../backup/node-volumes.js';
 import { NoRoomError } from '../backup/room.js';
 import { copiesName } from '../backup/staging.js';
@@ -19,7 +21,7 @@ const basesName = 'volume-bases';
 const text = { type: 'string' };
 const name = { ...text, pattern: volumeName.source };
 const claim = { type: 'object', required: ['namespace', 'name'], properties: { namespace: text, name: text } };
-const volume = { type: 'object', required: ['name'], properties: { name, claim } };
+const volume = { type: 'object', required: ['name'], properties: { name, claim, method: { enum: copyMethods } } };
 const copying = { schema: { body: { type: 'array', items: volume } } };
 const amount = { type: 'number', minimum: 0 };
 const size = { type: 'object', required: ['bytes', 'files'], properties: { bytes: amount, files: amount } };
@@ -46,6 +48,7 @@ export function addVolumeBackupRoutes(parent: FastifyInstance, deps: VolumeBacku
     app.addHook('onRequest', async () => void (await cleaned));
     app.addContentTypeParser('application/json', { parseAs: 'string' }, app.getDefaultJsonParser('error', 'error'));
     addCopyRoutes(app, deps);
+    addMountRoutes(app, deps);
     const bases = new VolumeRestores({
       ...deps,
       // The owner may give the volumes a disk while the kubelet runs.
@@ -87,6 +90,26 @@ function addCopyRoutes(app: FastifyInstance, deps: VolumeBackupDeps): void {
   app.post<Part>('/volumeBackups/rest', part, ({ body, query }, reply) =>
     stream(reply, (output) => copies.sendRest(body[0], query.id, output)),
   );
+}
+
+/** The routes that examine and fill what a pod has mounted for a claim. An upload is known by the ID that `begin` returns. */
+function addMountRoutes(app: FastifyInstance, deps: VolumeBackupDeps): void {
+  type OfVolume = { Body: BackupVolume };
+  type OfUpload = { Params: { id: string }; Body: { sha256: string } };
+  const ofVolume = { schema: { body: volume } };
+  const fills = new MountFills(deps);
+  app.addHook('onClose', async () => fills.close());
+
+  app.post<OfVolume>('/claimMounts/inspect', ofVolume, ({ body }) => inspectMount(deps, body));
+  app.post<OfVolume>('/claimMounts/clear', ofVolume, async ({ body }) => ({ isDone: await fills.clear(body) }));
+  app.post<OfVolume>('/claimMounts/begin', ofVolume, async ({ body }) => ({ id: await fills.begin(body) }));
+  app.post<OfUpload>('/claimMounts/:id/append', async ({ params, raw }) => {
+    await fills.append(params.id, raw);
+    return {};
+  });
+  app.post<OfUpload>('/claimMounts/:id/commit', { schema: { body: upload } }, async ({ params, body }) => ({
+    changes: await fills.commit(params.id, body.sha256),
+  }));
 }
 
 function addUploadRoutes(app: FastifyInstance, prefix: string, restores: VolumeRestores, bases?: VolumeRestores): void {

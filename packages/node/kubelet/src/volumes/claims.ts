@@ -16,6 +16,7 @@ import { pathExists } from '@flotilla/system';
 import { podUid } from '../pod-model/pod-state.js';
 import { type CachedRead, uncachedRead } from '../pod-model/recall.js';
 import { VolumeError } from './payload.js';
+import { hasData } from './volume-content.js';
 
 /**
  * A pod's volume with its PVC resolved to the PV's source, so that plugins need not handle PVCs.
@@ -30,6 +31,8 @@ export interface SourcedVolume extends Volume {
   /** The PVC through which the pod uses the volume. */
   readonly pvcRef?: { readonly name: string; readonly namespace: string };
   readonly persistentVolumeName?: string;
+  /** Whether the PVC was waiting for a restore when the pod first needed it. */
+  readonly awaitedData?: boolean;
   /** The PersistentVolume, if its node affinity must be checked. */
   readonly restricted?: PersistentVolume;
   /** Set for CSI PersistentVolumes. */
@@ -97,7 +100,22 @@ export class ClaimedVolumes {
     const pvcRef = { name: claimName, namespace: pod.metadata.namespace ?? '' };
     const found = { ...(await this.#volume(claim)), name, pvcRef, ...(persistentVolumeClaim && { persistentVolumeClaim }) };
     checkMode(pod, found);
-    return found;
+    return claim.metadata.annotations?.[backupAnnotations.awaitsData] === undefined ? found : { ...found, awaitedData: true };
+  }
+
+  /**
+   * Keeps a pod from starting on a volume that a restore has yet to fill. The restore writes through this pod's mount.
+   * @param path where the volume is mounted
+   * @throws VolumeError
+   */
+  async checkRestored(pod: Pod, { awaitedData, pvcRef }: SourcedVolume, path: string): Promise<void> {
+    if (awaitedData !== true || pvcRef === undefined) return;
+    // The claim is read last, because a restore sets `always` before it writes the first file.
+    const isFilled = await hasData(path);
+    const awaits = (await this.#claim(pod, pvcRef.name)).metadata.annotations?.[backupAnnotations.awaitsData];
+    if (awaits === undefined) return;
+    if (awaits === 'if-empty' && isFilled) return;
+    throw new VolumeError(`PVC ${pvcRef.namespace}/${pvcRef.name} is still being restored from a backup`);
   }
 
   /**

@@ -102,6 +102,6 @@ function canonical(path: string): string {
   return resolve('/', path).replace(/^\/var\/run(?=\/|$)/, '/run');
 }
 
-function contains(directory: string, path: string): boolean {
+export function contains(directory: string, path: string): boolean {
   return directory === '/' || path === directory || path.startsWith(`${directory}/`);
 }

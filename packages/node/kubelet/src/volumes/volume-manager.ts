@@ -21,9 +21,9 @@ import type { HostPaths } from './host-paths.js';
 import { makeMountPoint } from './mount-point.js';
 import type { VolumeOperations } from './operation-metrics.js';
 import { type PayloadContext, VolumeError, VolumeMapError, VolumePending } from './payload.js';
-import { volumePlugins } from './plugins/index.js';
+import { pluginDir, volumePlugins } from './plugins/index.js';
 import { nfs } from './plugins/nfs.js';
-import type { SetUpContext, VolumePlugin } from './plugins/plugin.js';
+import type { SetUpContext } from './plugins/plugin.js';
 import { StepError, setUpFailure } from './set-up-failure.js';
 import { releaseSubPaths } from './sub-path.js';
 import { VolumeHealth } from './volume-health.js';
@@ -36,7 +36,7 @@ export interface VolumeManagerOptions {
   readonly logs: PodLogs;
   readonly events: EventSink;
   readonly clock: Clock;
-  readonly claims: Pick<ClaimedVolumes, 'sourceOf' | 'checkNodeAffinity' | 'known' | 'forget'>;
+  readonly claims: Pick<ClaimedVolumes, 'sourceOf' | 'checkNodeAffinity' | 'checkRestored' | 'known' | 'forget'>;
   readonly csi: Pick<CsiVolumes, 'setUp' | 'tearDown'>;
   readonly context: Pick<PayloadContext, 'hostIp' | 'config' | 'token'>;
   /** The source of ConfigMaps and Secrets for `refresh`. Without it, they are read from `context` each time. */
@@ -104,7 +104,8 @@ export class VolumeManager {
     try {
       source = await this.#options.claims.sourceOf(pod, volume);
       // A pod that has already run on this node must restart after a reboot, even if the node's labels have changed.
-      if (!isRunning && pod.status?.phase !== 'Running') this.#check(pod, source);
+      const isFirstStart = !isRunning && pod.status?.phase !== 'Running';
+      if (isFirstStart) this.#check(pod, source);
       // Two uses of one disk must not format it together, and one `hostPath` may create the directory of the next.
       // Each pod mounts an NFS export for itself, and must not wait for the attempts of the others.
       const sharedKey = source.nfs === undefined ? source.persistentVolumeName : undefined;
@@ -116,6 +117,7 @@ export class VolumeManager {
           if (this.#storagePath(pod, source) !== undefined) await probeMounts(pod, volume.name, prepared);
           return prepared;
         });
+        if (isFirstStart) await this.#options.claims.checkRestored(pod, source, path);
         await this.#expose(pod, source, path);
         return { source, path };
       });
@@ -368,8 +370,4 @@ function pluginName(volume: SourcedVolume): string {
   if (isCsi(volume)) return `kubernetes.io/csi:${(volume.csi ?? volume.persistent?.spec.csi)?.driver}`;
   const name = volume.image === undefined ? volumePlugins.find((one) => one.handles(volume))?.name : 'image';
   return name === undefined ? 'N/A' : `kubernetes.io/${name}`;
-}
-
-function pluginDir(podDir: string, { name }: VolumePlugin): string {
-  return join(podDir, 'volumes', `kubernetes.io~${name}`);
 }

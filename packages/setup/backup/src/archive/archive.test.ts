@@ -34,7 +34,7 @@ test('detects a changed bit, a truncation, and appended data', async () => {
 
 test('rejects other files, newer formats, and section names with a path', async () => {
   await assert.rejects(readArchive(streamOf(Buffer.alloc(1_024, 'x'))), /not a Flotilla backup/);
-  await assert.rejects(readArchive(streamOf(await sampleBackup({ manifest: { version: 4 } }))), /has format 4/);
+  await assert.rejects(readArchive(streamOf(await sampleBackup({ manifest: { version: 5 } }))), /has format 5/);
   const volumes = [{ name: 'pv', node: 'old', section: '../file' }];
   await assert.rejects(readArchive(streamOf(await sampleBackup({ manifest: { volumes } }))), /manifest is invalid/);
 });

@@ -1,7 +1,7 @@
 import type { BackupVolume } from '@flotilla/api';
 
 /** The version of the backup archive format, which this package's README describes. */
-export const formatVersion = 3;
+export const formatVersion = 4;
 export const blockBytes = 512;
 
 export const sections = {
@@ -20,6 +20,8 @@ export interface SavedVolume extends BackupVolume {
   readonly section: string;
   /** The volume's `restoreIdAnnotation`. */
   readonly restoreId?: string;
+  /** Set if the volume has storage of its own, to which a restore writes. The others become directories of a kubelet. */
+  readonly isInPlace?: boolean;
 }
 
 interface SavedNode {
@@ -40,6 +42,15 @@ export interface Manifest {
   readonly volumes: readonly SavedVolume[];
   /** The digests of the loaded images' blobs. Absent before format 3. */
   readonly blobs?: readonly string[];
+}
+
+/** The manifest without the volumes that are restored in place. */
+export function withLocalVolumes(manifest: Manifest): Manifest {
+  return { ...manifest, volumes: manifest.volumes.filter(({ isInPlace }) => !isInPlace) };
+}
+
+export function inPlaceVolumes({ volumes }: Manifest): readonly SavedVolume[] {
+  return volumes.filter(({ isInPlace }) => isInPlace);
 }
 
 export function blobSections({ blobs = [] }: Manifest): readonly string[] {

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
-import { open } from 'node:fs/promises';
+import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ConfigError } from '@flotilla/base';
 import { ByteReader } from '@flotilla/system';
 import { partBytes } from '../limits.js';
-import { guardWrites, type WriteGuard } from '../write-guard.js';
+import { guardWrites, NoRoomError, spareRoomGuard, type WriteGuard } from '../write-guard.js';
 import type { Sink } from './archive-writer.js';
 import {
   type BackupOmission,
@@ -15,6 +15,7 @@ import {
   endOfArchive,
   formatVersion,
   type Index,
+  inPlaceVolumes,
   type Manifest,
   outlineOf,
   paddingAfter,
@@ -28,7 +29,10 @@ interface Extraction {
   readonly directory: string;
   /** By default, the extraction ends before the disk is full. */
   readonly beforeWrite?: WriteGuard;
-  /** Chooses the sections to extract. It can throw to reject the backup early. */
+  /**
+   * Chooses the sections to extract. It can throw to reject the backup early. A volume that is restored in place is extracted
+   * only if the disk can easily spare the room, because a share may be larger than any machine.
+   */
   select(manifest: Manifest): readonly string[];
   /** Chooses more of the images' blobs, once the sections before them have been extracted. */
   selectBlobs?(manifest: Manifest): Promise<readonly string[]>;
@@ -71,12 +75,12 @@ async function readRest(reader: ByteReader, { manifest, notes, summary }: Start,
   const selected = [...(extraction?.select(manifest) ?? [])];
   const index: Index = { [sections.manifest]: summary };
   const volumes = manifest.volumes.map((volume) => volume.section);
+  const optional = new Set(inPlaceVolumes(manifest).map(({ section }) => section));
   for (const section of [sections.keys, sections.store, sections.objects, ...volumes, ...blobSections(manifest)]) {
     if (section === sections.blob(0)) selected.push(...((await extraction?.selectBlobs?.(manifest)) ?? []));
-    index[section] =
-      extraction !== undefined && selected.includes(section)
-        ? await extractSection(reader, section, extraction)
-        : await readSection(reader, section);
+    if (extraction === undefined || !selected.includes(section)) index[section] = await readSection(reader, section);
+    else if (optional.has(section)) index[section] = await extractIfRoom(reader, section, extraction);
+    else index[section] = await extractSection(reader, section, extraction);
   }
   const trailer = manifest.version === 1 ? undefined : await readText(reader, sections.notes);
   if (trailer !== undefined) index[sections.notes] = trailer.summary;
@@ -132,8 +136,56 @@ async function extractSection(reader: ByteReader, section: string, extraction: E
   }
 }
 
+/** Leaves no file if the section does not fit. */
+async function extractIfRoom(reader: ByteReader, section: string, { directory }: Extraction): Promise<SectionSummary> {
+  const path = join(directory, section);
+  const beforeWrite = await spareRoomGuard(directory);
+  const file = await open(path, 'wx', 0o600);
+  let fits = true;
+  try {
+    const summary = await readSection(reader, section, async (chunk) => {
+      try {
+        if (fits) await beforeWrite(chunk.length).then(() => file.writeFile(chunk));
+      } catch (error) {
+        if (!(error instanceof NoRoomError)) throw error;
+        fits = false;
+        await file.truncate();
+        await rm(path);
+      }
+    });
+    await file.sync();
+    return summary;
+  } finally {
+    await file.close();
+  }
+}
+
+/** Reads one volume of a backup again, which `readArchive` has verified. The caller compares its checksum. */
+export async function* rereadVolume(source: AsyncIterable<Buffer>, index: Index, section: string): AsyncGenerator<Buffer> {
+  const reader = new ByteReader(source, truncated);
+  try {
+    for (const [name, { sha256 }] of Object.entries(index)) {
+      if (name === section) return yield* piecesOf(reader, section);
+      if ((await readSection(reader, name)).sha256 !== sha256)
+        throw new ConfigError('the backup has been replaced meanwhile; name it by its ID');
+    }
+  } finally {
+    await reader.close();
+  }
+}
+
 async function readSection(reader: ByteReader, section: string, sink?: Sink): Promise<SectionSummary> {
   const hash = createHash('sha256');
+  let bytes = 0;
+  for await (const chunk of piecesOf(reader, section)) {
+    hash.update(chunk);
+    bytes += chunk.length;
+    await sink?.(chunk);
+  }
+  return { bytes, sha256: hash.digest('hex') };
+}
+
+async function* piecesOf(reader: ByteReader, section: string): AsyncGenerator<Buffer> {
   for (let part = 0; ; part++) {
     const header = await reader.read(blockBytes);
     const bytes = sizeInHeader(header);
@@ -141,12 +193,9 @@ async function readSection(reader: ByteReader, section: string, sink?: Sink): Pr
       if (section !== sections.manifest) throw damaged(`part ${part} of ${section} has an invalid header`);
       throw new ConfigError('this is not a Flotilla backup; for a store snapshot, use "flotilla restore"');
     }
-    for await (const chunk of reader.pieces(bytes)) {
-      hash.update(chunk);
-      await sink?.(chunk);
-    }
+    yield* reader.pieces(bytes);
     const padding = paddingAfter(bytes);
     if (!(await reader.read(padding.length)).equals(padding)) throw damaged(`${section} has invalid padding`);
-    if (bytes < partBytes) return { bytes: part * partBytes + bytes, sha256: hash.digest('hex') };
+    if (bytes < partBytes) return;
   }
 }

@@ -7,7 +7,8 @@ import type { ArchiveWriter } from '../archive/archive-writer.js';
 import type { BackupOmission } from '../archive/format.js';
 import { nodeSilenceMs, noteBytesMax, renewCopyMs } from '../limits.js';
 import { printable, type Reporter, reportBytes, sizeText } from '../reporter.js';
-import { type CopyGroup, missingVolume } from './plan-volumes.js';
+import type { CopyGroup } from './plan-volumes.js';
+import { missingVolume } from './volume-notes.js';
 
 interface Download {
   readonly client: Pick<ApiClient, 'clock' | 'request' | 'stream'>;
@@ -58,10 +59,11 @@ export async function downloadVolumes(group: CopyGroup, download: Download): Pro
   }
 
   if (failure !== undefined) return volumes.map((volume) => missingVolume(volume, `the copy from ${node} failed: ${failure}`));
-  return notes.map(({ volume: name, message, isError, isLongPause }) => {
+  return notes.map(({ volume: name, message, isError, isLongPause, isMissing }) => {
     const volume = volumes.find((candidate) => candidate.name === name);
     const kind = isError ? 'error' : 'warning';
     if (volume === undefined) return { kind, message: printable(message), ...(isLongPause === true && { isLongPause }) };
+    if (isMissing === true) return missingVolume(volume, message);
     return { kind, volume, message: printable(`volume ${volumeTitle(volume)}: ${message}`) };
   });
 }

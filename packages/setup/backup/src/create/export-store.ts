@@ -5,7 +5,7 @@ import { errorMessage } from '@flotilla/base';
 import type { Entry, Registry, SavedEntry } from '../access/registry.js';
 import { jsonLine } from '../archive/json-lines.js';
 import { type Reporter, sizeText } from '../reporter.js';
-import { claimsUsedBy } from './plan-volumes.js';
+import { type ClaimUse, claimsUsedBy } from './claim-uses.js';
 
 /** The resources from which a backup is planned. */
 const listedResources = ['namespaces', 'minions', 'persistentvolumes', 'persistentvolumeclaims'] as const;
@@ -15,8 +15,8 @@ interface StoreExport {
   readonly revision: number;
   /** The lines of `store.jsonl`. */
   readonly lines: AsyncIterable<Buffer>;
-  /** The node on which a running pod mounts a claim, by `NAMESPACE/NAME`. */
-  readonly usedClaims: ReadonlyMap<string, string>;
+  /** Each claim that a running pod mounts, with that pod's node. */
+  readonly usedClaims: readonly ClaimUse[];
   /** One for each object that cannot be decoded. */
   readonly errors: readonly string[];
   list<T extends KubernetesObject>(resource: (typeof listedResources)[number]): Persisted<T>[];
@@ -27,7 +27,7 @@ interface Item {
   readonly key: string;
   readonly bytes: number;
   readonly object?: Persisted;
-  readonly claims?: ReturnType<typeof claimsUsedBy>;
+  readonly claims?: readonly ClaimUse[];
   readonly error?: string;
   readonly isLeftOut?: boolean;
 }
@@ -60,7 +60,7 @@ export async function exportStore(registry: Registry, reporter: Reporter): Promi
   return {
     revision,
     lines: linesOf(pages, current),
-    usedClaims: new Map(all.flatMap(({ claims = [] }) => claims)),
+    usedClaims: all.flatMap(({ claims = [] }) => claims),
     errors: all.flatMap(({ error }) => error ?? []),
     // The cast is safe, because the resource in the key determines the object's type.
     list: <T extends KubernetesObject>(resource: string) =>

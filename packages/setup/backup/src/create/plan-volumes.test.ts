@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { backupAnnotations } from '@flotilla/api';
 import { localVolume, node } from '../testing/fixtures.js';
-import { claimsUsedBy, planVolumes } from './plan-volumes.js';
+import { claimsUsedBy } from './claim-uses.js';
+import { planVolumes } from './plan-volumes.js';
 
 const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In', values: ['a'] }];
 const local = {
@@ -36,7 +37,7 @@ test('a volume that its application replicates is skipped, even if its node is l
   assert.deepEqual(await kinds('yes'), ['warning', 'missing']);
 });
 
-test('network volumes only warn, and a missing node without volumes costs nothing', async () => {
+test('a share without a claim only warns, and a missing node without volumes costs nothing', async () => {
   const nfs = { metadata: { name: 'share' }, spec: { nfs: {} } } as never;
   const { groups, notes } = await planVolumes(kubeletWith(['pv']), [node('a'), node('b', 'Unknown')], [nfs, local]);
   const volume = { name: 'pv', claim: { namespace: 'shop', name: 'db' }, node: 'a', section: 'volume-0.tar' };
@@ -48,35 +49,28 @@ test('network volumes only warn, and a missing node without volumes costs nothin
 });
 
 /** Plans a local volume that was created by hand for the nodes a and b, and whose pod is on b. */
-function planStatic(kubelet: ReturnType<typeof kubeletWith>, phase: string, use = 'volumeMounts', local: object = {}) {
+function planStatic(kubelet: ReturnType<typeof kubeletWith>, phase: string, use = 'volumeMounts') {
   const nodeSelectorTerms = [{ matchExpressions: [{ ...matchExpressions[0], values: ['a', 'b'] }] }];
-  const spec = { local, claimRef: { namespace: 'shop', name: 'db' }, nodeAffinity: { required: { nodeSelectorTerms } } };
+  const spec = { local: {}, claimRef: { namespace: 'shop', name: 'db' }, nodeAffinity: { required: { nodeSelectorTerms } } };
   const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'db' } }];
   const pod = {
     metadata: { namespace: 'shop' },
     spec: { nodeName: 'b', volumes, containers: [{ [use]: [{ name: 'data' }] }] },
     status: { phase },
   };
-  const volume = { metadata: { name: 'pv' }, spec } as never;
-  return planVolumes(kubelet, [node('a'), node('b')], [volume], [], new Map(claimsUsedBy(pod as never)));
+  const volume = { metadata: { name: 'pv' }, spec, status: { phase: 'Bound' } } as never;
+  return planVolumes(kubelet, [node('a'), node('b')], [volume], [], claimsUsedBy(pod as never));
 }
 
-test('a local volume that its kubelet does not find is missing only if a running pod mounts it', async () => {
-  const kind = async (phase: string, use?: string) => (await planStatic(kubeletWith(), phase, use)).notes[0]?.kind;
-  assert.equal(await kind('Running'), 'missing');
-  assert.equal(await kind('Succeeded'), 'warning');
-  assert.equal(await kind('Running', 'volumeDevices'), 'warning');
+test('a bound local volume that its kubelet does not find is missing, with advice that depends on its pod', async () => {
+  const message = async (phase: string, use?: string) => String((await planStatic(kubeletWith(), phase, use)).notes[0]?.message);
+  assert.match(await message('Running'), /is missing: a pod uses it/);
+  assert.match(await message('Succeeded'), /is missing: no running pod mounts it/);
+  assert.match(await message('Running', 'volumeDevices'), /is missing: no running pod mounts it/);
 });
 
 test("a volume that several nodes may have is copied from its pod's node", async () => {
   assert.equal((await planStatic(kubeletWith(['pv']), 'Running')).groups[0]?.node, 'b');
-});
-
-test('a mounted disk gets a warning, and does not make the backup partial', async () => {
-  const kind = async (local: object) => (await planStatic(kubeletWith(), 'Running', 'volumeMounts', local)).notes[0]?.kind;
-  assert.equal(await kind({ path: '/dev/disk/by-id/data' }), 'warning');
-  assert.equal(await kind({ path: '/mnt/disks/link', fsType: 'xfs' }), 'warning');
-  assert.equal(await kind({ path: '/dev/shm/data' }), 'missing');
 });
 
 const db = localVolume('db', 'a');

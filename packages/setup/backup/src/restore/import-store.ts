@@ -13,9 +13,10 @@ import { backupFiles } from '@flotilla/cluster';
 import { type Compare, isStoreError, type RequestOp, usingReserve } from '@flotilla/store-client';
 import type { ControlPlane } from '../access/control-plane.js';
 import type { Entry, Registry, SavedEntry } from '../access/registry.js';
-import { replicatedVolumes } from '../archive/format.js';
+import { inPlaceVolumes, replicatedVolumes } from '../archive/format.js';
 import { readJsonLines } from '../archive/json-lines.js';
 import { importBatch } from '../limits.js';
+import { awaitingData } from './in-place.js';
 import { errorsOfVolume, pendingVolume, withChanges } from './placement.js';
 import { isRecreated, unscheduled } from './pods.js';
 import { checkPreparedRestore, loadPlan, type RestorePlan } from './prepare-restore.js';
@@ -116,6 +117,9 @@ async function restoredValue(
   const isOfEntry = ({ name: volume, claim }: BackupVolume) =>
     [`persistentvolumes/${volume}`, `persistentvolumeclaims/${claim?.namespace}/${claim?.name}`].includes(entry.key);
   if (resource?.startsWith('persistentvolume') && replicatedVolumes(notes).some(isOfEntry)) return undefined;
+
+  if (resource?.startsWith('persistentvolume') && inPlaceVolumes(manifest).some(isOfEntry))
+    return resource === 'persistentvolumes' ? entry.value : awaitingData(await registry.decode(entry), 'if-empty');
 
   if (resource === 'persistentvolumes') {
     if (manifest.volumes.some((volume) => volume.name === name))

@@ -63,11 +63,13 @@ export async function restoreClaimedVolumes(
 
   const plans = new Map<RestoreItem, DataPlan>();
   const retained: Claim[] = [];
+  const toProvision = new Set<RestoreItem>();
   for (const item of items) {
     const { saved, existing } = item;
     if (!isKind(saved, 'v1/PersistentVolumeClaim') || !saved.spec.volumeName) continue;
     const plan = planFor(backup, saved, existing, present, savedVolumes.get(saved.spec.volumeName));
     if (plan === 'retained') retained.push(saved);
+    else if (plan === 'new') toProvision.add(item);
     else if (plan !== undefined) plans.set(item, plan);
   }
 
@@ -111,24 +113,27 @@ export async function restoreClaimedVolumes(
   const renamed = items.map((item) => {
     const { saved } = item;
     const plan = plans.get(item);
-    if (plan === undefined || !isKind(saved, 'v1/PersistentVolumeClaim')) return item;
-    return { ...item, saved: { ...saved, spec: { ...saved.spec, volumeName: plan.name } } };
+    if (!isKind(saved, 'v1/PersistentVolumeClaim')) return item;
+    const { volumeName: _, ...unbound } = saved.spec;
+    if (toProvision.has(item)) return { ...item, saved: { ...saved, spec: unbound } };
+    return plan === undefined ? item : { ...item, saved: { ...saved, spec: { ...unbound, volumeName: plan.name } } };
   });
   return { items: renamed, retained };
 }
 
-/** @returns the volume that a claim gets, if any */
+/** @returns the volume that a claim gets, if any. A `new` one comes from its storage class. */
 function planFor(
   { manifest, index, digest, state, reporter }: ExtractedBackup,
   saved: Claim,
   existing: Persisted | undefined,
   present: readonly Persisted<PersistentVolume>[],
   savedVolume: PersistentVolume | undefined,
-): DataPlan | 'retained' | undefined {
+): DataPlan | 'retained' | 'new' | undefined {
   const { metadata, spec } = saved;
   const isOfClaim = (claim?: { readonly namespace?: string; readonly name?: string }) =>
     claim?.namespace === metadata.namespace && claim?.name === metadata.name;
-  const volume = manifest.volumes.find(({ name, claim }) => name === spec.volumeName && isOfClaim(claim));
+  const data = manifest.volumes.find(({ name, claim }) => name === spec.volumeName && isOfClaim(claim));
+  const volume = data?.isInPlace ? undefined : data;
 
   const awaited = existing && awaitedVolume(existing);
   const original = present.find((candidate) => candidate.metadata.name === spec.volumeName);
@@ -152,6 +157,8 @@ function planFor(
     );
     return 'retained';
   }
+
+  if (data?.isInPlace) return existing === undefined && isProvisioned(savedVolume) && !namesItsVolume(saved) ? 'new' : undefined;
 
   const awaitsMissingVolume = awaited !== undefined && !present.some((candidate) => candidate.metadata.name === awaited);
   if (existing !== undefined && !awaitsMissingVolume) {
@@ -190,6 +197,10 @@ function planFor(
     `claim ${metadata.name} gets a new volume; change volumeName in its manifest from ${volume.name} to ${directory}`,
   );
   return { volume, name: directory, directory };
+}
+
+function isProvisioned(volume: PersistentVolume | undefined): boolean {
+  return volume?.metadata.annotations?.['pv.kubernetes.io/provisioned-by'] !== undefined;
 }
 
 /** The volume that a claim names, but has never been bound to. */

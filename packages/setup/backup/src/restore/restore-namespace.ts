@@ -11,6 +11,7 @@ import { withdrawnAccess } from './access.js';
 import { createObjects } from './create-objects.js';
 import { sectionsOfImages } from './image-blobs.js';
 import { findLiveObjects, findOtherOwners, type RestoreItem } from './live-objects.js';
+import { fillClaims, holdClaims, requireSavedClaims } from './namespace-fills.js';
 import { isImageCatalog, restoreNamespaceImages, savedImagesOf } from './namespace-images.js';
 import { objectsToRestore } from './namespace-objects.js';
 import { NamespaceReport } from './namespace-report.js';
@@ -26,16 +27,20 @@ interface Options {
   readonly nodePairs: readonly string[];
   /** Also creates what gives access to identities that exist without the restore. */
   readonly restoresAccess?: boolean;
+  /** The claims with storage of their own that get the backup's data although they have some. */
+  readonly overwrite?: readonly string[];
+  /** Reads the backup once more, for a volume that does not fit on this machine. */
+  readonly reopen?: (() => AsyncIterable<Buffer>) | undefined;
   readonly reporter: Reporter;
 }
 
 /**
  * Creates a namespace's missing objects, volumes and loaded images in a running cluster. The content of existing
- * ones is never changed, so a failed restore can be repeated.
+ * ones is changed only with `overwrite`, so a failed restore can be repeated.
  */
 export function restoreNamespace(plane: ControlPlane, source: AsyncIterable<Buffer>, options: Options): Promise<void> {
   const { namespace, nodePairs } = options;
-  const { state, client } = plane;
+  const { state, client, registry } = plane;
   return withTransit(plane, async (directory, beforeWrite) => {
     const contents = await readArchive(source, {
       directory,
@@ -46,6 +51,7 @@ export function restoreNamespace(plane: ControlPlane, source: AsyncIterable<Buff
           throw new ConfigError(
             `the backup has no namespace "${namespace}"; it has ${manifest.namespaces.join(', ')}. If it had been deleted by then, ${earlierBackupAdvice}`,
           );
+        requireSavedClaims(manifest, options);
         return [
           sections.objects,
           ...manifest.volumes.filter(({ claim }) => claim?.namespace === namespace).map(({ section }) => section),
@@ -54,11 +60,11 @@ export function restoreNamespace(plane: ControlPlane, source: AsyncIterable<Buff
       // The objects are not verified yet. If they cannot be read, the checksum or the restore's own reading reports that.
       selectBlobs: async (manifest) => sectionsOfImages(manifest, await savedImagesOf(directory, namespace).catch(() => [])),
     });
-    await restoreExtracted({ ...options, ...contents, client, state, directory });
+    await restoreExtracted({ ...options, ...contents, client, registry, state, directory });
   });
 }
 
-type Restore = ExtractedBackup & Options;
+type Restore = ExtractedBackup & Options & Pick<ControlPlane, 'registry'>;
 
 async function restoreExtracted(restore: Restore): Promise<void> {
   const { client, manifest, namespace, notes, reporter } = restore;
@@ -79,11 +85,13 @@ async function restoreExtracted(restore: Restore): Promise<void> {
   const otherOwners = await findOtherOwners(client, chosen);
   const allowed = restore.restoresAccess ? found : await withoutWithdrawnAccess(restore, found, report);
 
-  const { items, retained } = await restoreClaimedVolumes(restore, allowed, volumes, errors);
+  const { items: claimed, retained } = await restoreClaimedVolumes(restore, allowed, volumes, errors);
+  const { items, fills } = await holdClaims(restore, claimed);
   // The images precede the pods, which would otherwise pull whatever a registry has under their names.
   errors.push(...(await restoreNamespaceImages(restore, namespace)));
   const outcomes = await createObjects(items, { reporter, otherOwners, unserved, errors });
   errors.push(...(await bindRetainedVolumes(client, retained, reporter)));
+  errors.push(...(await fillClaims(restore, fills)));
 
   for (const [{ saved }, outcome] of outcomes) report.addOutcome(saved, outcome);
   for (const volume of volumes.values()) {

@@ -14,12 +14,13 @@ import { defined, errorMessage, sleep } from '@flotilla/base';
 import { backupFiles } from '@flotilla/cluster';
 import type { ControlPlane } from '../access/control-plane.js';
 import { volumeTitle } from '../access/nodes.js';
-import type { SavedVolume } from '../archive/format.js';
+import { type SavedVolume, withLocalVolumes } from '../archive/format.js';
 import { restoreIdAnnotation } from '../archive/restore-id.js';
 import { nodePollMs, uploadRetryMs } from '../limits.js';
 import type { Reporter } from '../reporter.js';
 import { ExtractedVolumes } from '../room/extracted-volumes.js';
 import { NoRoomError } from '../write-guard.js';
+import { fillPrepared } from './fill-prepared.js';
 import {
   assignNodes,
   errorsOfVolume,
@@ -38,7 +39,11 @@ export async function restoreVolumes(plane: ControlPlane, reporter: Reporter): P
   const plan = loadPlan(plane.state);
   // Only the first control plane uploads the volumes, because with Docker Compose every control plane has the backup.
   if (plan !== undefined && plane.host === plane.saved.cluster.controlPlanes[0]?.name)
-    await Promise.all([deliverAll(plane, plan, reporter), restoreImages(plane, plan, reporter)]);
+    await Promise.all([
+      deliverAll(plane, plan, reporter),
+      restoreImages(plane, plan, reporter),
+      fillPrepared(plane, plan, reporter),
+    ]);
   rmSync(backupFiles(plane.state).restore, { recursive: true, force: true });
 }
 
@@ -62,7 +67,7 @@ async function deliverAll(plane: ControlPlane, plan: RestorePlan, reporter: Repo
       volumes,
     );
 
-    const assigned = assignNodes(plan.manifest, nodeMap, nodes, isComplete, hasRoom);
+    const assigned = assignNodes(withLocalVolumes(plan.manifest), nodeMap, nodes, isComplete, hasRoom);
     if (assigned.size > nodeMap.size) savePlan(backupFiles(state).restore, { ...plan, nodeMap: [...assigned] });
     nodeMap = assigned;
 
@@ -100,7 +105,7 @@ async function deliverAll(plane: ControlPlane, plan: RestorePlan, reporter: Repo
 
 async function pendingVolumes({ registry }: ControlPlane, { manifest }: RestorePlan) {
   const pending = [];
-  for (const volume of manifest.volumes) {
+  for (const volume of withLocalVolumes(manifest).volumes) {
     const stored = await registry.get(`persistentvolumes/${volume.name}`);
     // A retirement uses the same annotation to hold a volume, which has been delivered by then.
     if (stored === undefined || moveOf(stored) !== undefined) continue;

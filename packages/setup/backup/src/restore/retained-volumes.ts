@@ -76,8 +76,7 @@ export async function bindRetainedVolumes(
     const { name } = saved.metadata;
     try {
       const isBound = await bind(client, saved);
-      if (isBound)
-        reporter.step(`Claim ${name} gets its retained volume ${saved.spec.volumeName}, whose data is not from the backup`);
+      if (isBound) reporter.step(`Claim ${name} gets its retained volume ${saved.spec.volumeName}, with the data that it has`);
     } catch (error) {
       if (!(error instanceof StatusError)) throw error;
       errors.push(`PersistentVolume ${saved.spec.volumeName}: ${error.message}`);

@@ -84,6 +84,37 @@ test('an encrypted file restores a cluster whose every resource is encrypted at 
   assert.match(await sh('flotilla status'), /left out or changed data of volume data.*longer than 4095 bytes/s);
 });
 
+test('a restored cluster fills an empty hostPath before its pod starts, and leaves one that has data', async () => {
+  await sh(`flotilla ${up}`);
+  for (const name of ['kept', 'lost']) {
+    const storage = { accessModes: ['ReadWriteOnce'], storageClassName: '' };
+    const claimRef = { namespace: 'default', name };
+    const main = {
+      name: 'main',
+      image: 'flotilla/pause',
+      command: ['sh', '-c', `cat ${directory}/${name}/file; exec sleep 999`],
+      volumeMounts: [{ name, mountPath: '/data' }],
+    };
+    const volumes = [{ name, persistentVolumeClaim: { claimName: name } }];
+    const items = Object.entries({
+      PersistentVolume: { ...storage, claimRef, capacity: { storage: '1Gi' }, hostPath: { path: `${directory}/${name}` } },
+      PersistentVolumeClaim: { ...storage, resources: { requests: { storage: '1Gi' } } },
+      Pod: { containers: [main], volumes, terminationGracePeriodSeconds: 0 },
+    }).map(([kind, spec]) => ({ apiVersion: 'v1', kind, metadata: { name }, spec }));
+    writeFileSync(`${directory}/objects.json`, JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
+    await sh(`mkdir ${name}; echo saved >${name}/file`);
+    await eventually('the objects are created', () => sh('kubectl apply -f objects.json'));
+  }
+  const ready = 'kubectl wait pods --all --for=condition=Ready --timeout=150s >/dev/null';
+  await sh(`${ready}; flotilla backup create cluster.backup; flotilla down --wipe; rm -r lost; echo newer >kept/file`);
+
+  assert.match(await sh('flotilla backup restore cluster.backup'), /only if that is empty: default\/kept, default\/lost/);
+  await sh(`flotilla ${up}; ${ready}`);
+  assert.equal(await sh('kubectl logs kept; kubectl logs lost'), 'newer\nsaved\n');
+  await eventually('the restore is complete', () => !existsSync(`${directory}/state/restore`), slowMs);
+  await sh('flotilla backup create again.backup');
+});
+
 test(
   'the backup file, repository and schedule of release e8d1eb9a keep working',
   requires(releaseInHistory('e8d1eb9a')),

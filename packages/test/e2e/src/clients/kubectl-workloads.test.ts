@@ -81,7 +81,7 @@ test('an indexed Job counts its completions, and a CronJob creates a Job', async
   assert.deepEqual((await kubectl('logs', '-l', 'job-name=sums')).trim().split('\n').sort(), ['0', '2', '4']);
 });
 
-test('a CSI volume is provisioned, attached and mounted, and moves with its pod', async (t) => {
+test('a CSI volume is provisioned, attached and mounted, moves with its pod, and is backed up and restored', async (t) => {
   const storage = await FolderStorage.start(cluster);
   t.after(() => storage.stop());
   const claim = { accessModes: ['ReadWriteOnce'], storageClassName: 'folders', resources: { requests: { storage: '1Gi' } } };
@@ -112,6 +112,19 @@ test('a CSI volume is provisioned, attached and mounted, and moves with its pod'
     if (node === 'node-1') await kubectl('delete', 'pod', 'writer');
   }
   assert.equal(await kubectl('exec', 'writer', '--', 'cat', '/data/log'), 'node-1\nnode-2\n');
+
+  const file = join(cluster.stateDir, 'csi.backup');
+  const created = await cluster.flotilla('backup create', file);
+  const [, namespace] = /Copied volume (\S+)\/box from node-2/.exec(created.stderr) ?? assert.fail(created.stderr);
+  await kubectl('exec', 'writer', '--', 'sh', '-c', 'echo damaged | tee /data/log /data/newer');
+  await kubectl('delete', 'pod', 'writer');
+  const restored = await cluster.flotilla('backup restore', file, `--namespace=${namespace}`, '--overwrite=box');
+  assert.equal(restored.code, 0, restored.stderr);
+  await kubectl('wait', '--for=condition=Ready', 'pod/writer', '--timeout=60s');
+  await eventually('the pod has only the saved files', async () =>
+    assert.equal(await kubectl('exec', 'writer', '--', 'sh', '-c', 'cat /data/*'), 'node-1\nnode-2\nnode-2\n'),
+  );
+
   await kubectl('delete', 'pod', 'writer');
   await eventually('nothing stays attached', async () => assert.equal(await attached(), ''));
 });

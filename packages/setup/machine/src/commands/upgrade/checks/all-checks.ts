@@ -1,3 +1,4 @@
+import { backedUpClaims } from './backed-up-claims.js';
 import type { UpgradeCheck } from './check.js';
 import { daemonSettingsCheck } from './daemon-settings.js';
 import { evictionThresholdsCheck } from './eviction-thresholds.js';
@@ -16,4 +17,5 @@ export const upgradeChecks: readonly UpgradeCheck[] = [
   imageProxyCheck,
   evictionThresholdsCheck,
   ...switchChecks,
+  backedUpClaims,
 ];

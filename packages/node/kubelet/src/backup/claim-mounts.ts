@@ -1,0 +1,155 @@
+import { basename, dirname, join } from 'node:path';
+import { type BackupVolume, backupAnnotations, claimNameOf, type MountReport, type Pod, podIsTerminal } from '@flotilla/api';
+import { errorMessage, ignoreCodes, sleepUnlessAborted } from '@flotilla/base';
+import { readMounts, volumeAccess } from '@flotilla/runtimes';
+import { podUid } from '../pod-model/pod-state.js';
+import type { SourcedVolume } from '../volumes/claims.js';
+import { isReadOnly } from '../volumes/container-mounts.js';
+import { targetPathOf } from '../volumes/csi/volume-data.js';
+import { contains, HostPaths } from '../volumes/host-paths.js';
+import { pluginDir } from '../volumes/plugins/index.js';
+import { local } from '../volumes/plugins/local.js';
+import { nfs } from '../volumes/plugins/nfs.js';
+import { hasData } from '../volumes/volume-content.js';
+import type { BackupHold } from './backup-holds.js';
+import { heartbeatMs } from './limits.js';
+import type { VolumeBackupDeps } from './node-volumes.js';
+
+type Deps = Pick<VolumeBackupDeps, 'rootDir' | 'hostPaths' | 'claims' | 'pods' | 'clock'>;
+
+/** Where a pod of this node has a claim's files. */
+export interface ClaimMount {
+  readonly pod: Pod;
+  readonly source: SourcedVolume;
+  readonly path: string;
+  /** Whether the kubelet unmounts the path when the pod ends. */
+  readonly endsWithPod: boolean;
+}
+
+/** The statfs(2) types of NFS, SMB, CIFS, SMB2, CephFS, 9P and Lustre. */
+const networkFileSystems = [0x6969, 0x517b, 0xff53_4d42, 0xfe53_4d42, 0x00c3_6400, 0x0102_1997, 0x0bd0_0bd0];
+/** A directory below one of these may have an application's data, but they themselves belong to the machine. */
+const systemDirectory =
+  /^\/(?:boot|etc|root|s?bin|lib(?:64)?|usr(?:\/(?:s?bin|lib(?:64)?|local|share))?|var(?:\/(?:lib|log))?)?$/;
+const systemTree = /^\/(?:proc|sys|dev(?!\/shm\/)|(?:var\/)?run|var\/lib\/kubelet|var\/log\/(?:pods|containers))(?:\/|$)/;
+
+/** The mounts of a claim, in the order of their pods' creation, except those of pods that are stopping. */
+export async function mountsOf(deps: Deps, { claim }: BackupVolume): Promise<readonly ClaimMount[]> {
+  const pods = (deps.pods() ?? []).filter((pod) => pod.metadata.namespace === claim?.namespace && isStaying(pod));
+  pods.sort((a, b) => String(a.metadata.creationTimestamp).localeCompare(String(b.metadata.creationTimestamp)));
+  const podsDir = join(await realPathOf(deps.rootDir), 'pods');
+  const mountPoints = new Set((await readMounts()).map(({ path }) => path));
+
+  const mounts: ClaimMount[] = [];
+  for (const pod of pods) {
+    for (const volume of (pod.spec.volumes ?? []).filter((one) => claimNameOf(pod, one) === claim?.name)) {
+      const source = deps.claims.known(pod, volume);
+      if (source.pvcRef === undefined || source.isBlock === true) continue;
+
+      const mountPoint = mountPointOf(join(podsDir, podUid(pod)), source);
+      const endsWithPod = mountPoints.has(mountPoint);
+      const path = endsWithPod ? mountPoint : await hostDirectoryOf(deps, source);
+      if (path !== undefined) mounts.push({ pod, source, path, endsWithPod });
+    }
+  }
+  return mounts;
+}
+
+function isStaying(pod: Pod): boolean {
+  return pod.metadata.deletionTimestamp === undefined && !podIsTerminal(pod);
+}
+
+function mountPointOf(podDir: string, source: SourcedVolume): string {
+  if (source.persistent !== undefined) return targetPathOf(podDir, source.persistent.name);
+  return join(pluginDir(podDir, source.nfs === undefined ? local : nfs), source.name);
+}
+
+async function hostDirectoryOf({ rootDir, hostPaths: rules }: Deps, source: SourcedVolume): Promise<string | undefined> {
+  const given = (source.hostPath ?? source.local)?.path;
+  if (given === undefined) return undefined;
+
+  // A rootless node creates a hostPath under its own directory if it may not elsewhere.
+  const hostPaths = new HostPaths(rootDir, rules);
+  for (const path of [hostPaths.actualPath(given), hostPaths.privatePath(given)]) {
+    const found = await volumeAccess.run(path, 'stat', path).catch(ignoreCodes('ENOENT', 'ENOTDIR', 'EACCES'));
+    const isUnmountedDisk = source.local !== undefined && found?.type === 'blockDevice';
+    if (found !== undefined) return isUnmountedDisk ? undefined : path;
+  }
+  return undefined;
+}
+
+/** @throws Error if the mount hangs, or is nothing that a backup may read and a restore may write */
+export async function usableDirectory({ rootDir }: Deps, { source, path }: ClaimMount): Promise<string> {
+  const exclude = `exclude the claim with the annotation ${backupAnnotations.copy}=never`;
+  if (source.hostPath !== undefined) {
+    if (systemTree.test(source.hostPath.path) || (await isOfMachine(await realPathOf(path), rootDir)))
+      throw new Error(`its path ${source.hostPath.path} has files of the system or of Flotilla; ${exclude}`);
+  }
+
+  // tar and find examine nested mount points too.
+  await volumeAccess.probe(path, { withNested: true });
+  if ((await volumeAccess.run(path, 'stat', path)).type !== 'directory') throw new Error(`it is not a directory; ${exclude}`);
+  return path;
+}
+
+function realPathOf(path: string): Promise<string> {
+  return volumeAccess.run(path, 'realpath', path);
+}
+
+async function isOfMachine(realPath: string, rootDir: string): Promise<boolean> {
+  const redirected = join(await realPathOf(rootDir), 'host');
+  if (contains(redirected, realPath)) return isOfSystem(realPath.slice(redirected.length) || '/');
+
+  // Flotilla's commands put a kubelet's directory at `data/NAME` in the state directory.
+  const stateDir = basename(dirname(rootDir)) === 'data' ? dirname(dirname(rootDir)) : rootDir;
+  const own = await Promise.all([stateDir, rootDir].map(realPathOf));
+  return isOfSystem(realPath) || own.some((directory) => contains(directory, realPath) || contains(realPath, directory));
+}
+
+function isOfSystem(path: string): boolean {
+  return systemDirectory.test(path) || systemTree.test(path);
+}
+
+export async function inspectMount(deps: Deps, volume: BackupVolume): Promise<MountReport> {
+  try {
+    const [mount] = await mountsOf(deps, volume);
+    if (mount === undefined) return { state: 'unmounted' };
+    const directory = await usableDirectory(deps, mount);
+    const { type } = await volumeAccess.statfs(directory);
+    return { state: 'mounted', isNetwork: networkFileSystems.includes(type), hasData: await hasData(directory) };
+  } catch (error) {
+    return { state: 'unusable', reason: errorMessage(error) };
+  }
+}
+
+/** @throws Error if there is none */
+export async function writableMountOf(deps: Deps, volume: BackupVolume): Promise<ClaimMount> {
+  const mounts = await mountsOf(deps, volume);
+  const mount = mounts.find(({ source }) => !isReadOnly(source)) ?? mounts.find(({ endsWithPod }) => !endsWithPod);
+  if (mount === undefined) throw new Error('no pod on this node mounts it for writing; start one that does');
+  return mount;
+}
+
+/** Whether the mount's pod is stopping. A process that still used the mount would keep it from being unmounted. */
+export function isEnding(deps: Deps, { pod, endsWithPod }: ClaimMount): boolean {
+  return endsWithPod && !deps.pods()?.some((current) => podUid(current) === podUid(pod) && isStaying(current));
+}
+
+/** Fails a copy if a pod stops whose mount it reads. The copy would delay that pod's successor, or find an empty directory. */
+export async function whileMounted(deps: Deps, { volumes, aborter }: BackupHold, copy: () => Promise<void>): Promise<void> {
+  const mounts: ClaimMount[] = [];
+  for (const volume of volumes) if (volume.method !== undefined) mounts.push(...(await mountsOf(deps, volume)).slice(0, 1));
+  if (mounts.length === 0) return copy();
+
+  const check = () => {
+    const ending = mounts.find((mount) => isEnding(deps, mount));
+    if (ending !== undefined) aborter.abort(new Error(`pod ${ending.pod.metadata.name} stopped meanwhile; try again`));
+  };
+  const done = new AbortController();
+  const watch = async () => {
+    for (; !done.signal.aborted; await sleepUnlessAborted(deps.clock, heartbeatMs, done.signal)) check();
+  };
+  await Promise.all([watch(), copy().finally(() => done.abort())]);
+  check();
+  aborter.signal.throwIfAborted();
+}

@@ -1,0 +1,25 @@
+import { type BackupVolume, hasReason, type MountReport } from '@flotilla/api';
+import { errorMessage } from '@flotilla/base';
+import type { ApiClient } from '@flotilla/client';
+import { nodeSilenceMs } from '../limits.js';
+import { printable } from '../reporter.js';
+import { kubeletPath } from './nodes.js';
+
+/** Asks a node what it has mounted for a claim. Never rejects. */
+export async function inspectMount(
+  client: Pick<ApiClient, 'request'>,
+  node: string,
+  { name, claim }: BackupVolume,
+): Promise<MountReport> {
+  const path = kubeletPath(node, 'claimMounts', 'inspect');
+  try {
+    const signal = AbortSignal.timeout(nodeSilenceMs);
+    const report = await client.request<MountReport>({ method: 'POST', path, body: { name, claim }, signal });
+    return report.state === 'unusable' ? { ...report, reason: printable(`on ${node}, ${report.reason}`) } : report;
+  } catch (error) {
+    const reason = hasReason(error, 'NotFound')
+      ? `the kubelet of ${node} is too old for this kind of volume; upgrade that node`
+      : printable(`node ${node} failed: ${errorMessage(error).trim()}`);
+    return { state: 'unusable', reason };
+  }
+}
