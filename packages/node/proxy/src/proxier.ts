@@ -4,7 +4,6 @@ import type { ObjectReader } from '@flotilla/client';
 import type { DataPlane, RuleFailure } from './dataplane/data-plane.js';
 import { occupiedPorts } from './host/occupied-ports.js';
 import { zoneLabel } from './plan/endpoints.js';
-import { allowsOneWholeFamily } from './plan/frontends.js';
 import { isLoopback } from './plan/ip-address.js';
 import { nodePortAddresses } from './plan/node-port-addresses.js';
 import { loadBalancerIps, nodeIps } from './plan/plan-routes.js';
@@ -31,8 +30,6 @@ export interface ProxierDeps {
   readonly hostAddresses: () => readonly string[];
   /** Returns the IPv6 addresses that serve the gateway beside these addresses. */
   readonly gatewayIpv6?: ((addresses: readonly Ip[]) => readonly Ip[]) | undefined;
-  /** Called only while a Service depends on it; see `NodeContext`. */
-  readonly opensBothFamilies?: () => boolean;
   readonly unreachable?: () => Unreachable;
   /** Called when the kernel translates by these rules. */
   readonly onTranslating?: (rules: readonly Rule[], unreachable: Unreachable) => void;
@@ -87,7 +84,6 @@ export class Proxier {
       nodePortAddresses: addresses,
       nodeIps: nodeIps(node),
       loadBalancerIps: loadBalancerIps(node).filter((ip) => usesDnat || hostAddresses().includes(ip)),
-      opensBothFamilies: services.some(allowsOneWholeFamily) && this.#deps.opensBothFamilies?.() === true,
       gatewayIpv6: gatewayIpv6 && { nodePort: gatewayIpv6(addresses), loadBalancer: gatewayIpv6(loadBalancerIps(node)) },
     });
 

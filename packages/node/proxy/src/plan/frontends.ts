@@ -28,11 +28,8 @@ export interface ServiceAddresses {
 
 const sourceRangesAnnotation = 'service.beta.kubernetes.io/load-balancer-source-ranges';
 
-/**
- * @param nodeIps this node's addresses
- * @param opensBothFamilies see `withBothFamilies`
- */
-export function serviceAddresses(service: Service, nodeIps: readonly Ip[], opensBothFamilies = false): ServiceAddresses {
+/** @param nodeIps this node's addresses */
+export function serviceAddresses(service: Service, nodeIps: readonly Ip[]): ServiceAddresses {
   const { spec, status } = service;
   const problems: string[] = [];
   const parseAll = (field: string, texts: readonly string[]) =>
@@ -60,7 +57,7 @@ export function serviceAddresses(service: Service, nodeIps: readonly Ip[], opens
   const forPods = onLoopback.flatMap(({ ip = '' }) => parseIp(ip) ?? []);
 
   const given = parseSourceRanges(service, problems);
-  const allowed = given && opensBothFamilies ? withBothFamilies(given) : given;
+  const allowed = given && withBothFamilies(given);
   // If the source ranges include this node, also allow the load balancer IP as a client: a node that holds
   // that IP connects to it from the same IP.
   const fromNode = loadBalancerIP
@@ -74,12 +71,6 @@ export function serviceAddresses(service: Service, nodeIps: readonly Ip[], opens
 function withBothFamilies(ranges: readonly Subnet[]): readonly Subnet[] {
   const isOneFamily = new Set(ranges.map(familyOf)).size === 1;
   return isOneFamily && ranges.some((range) => range.endsWith('/0')) ? [subnetOf('0.0.0.0/0'), subnetOf('::/0')] : ranges;
-}
-
-/** Whether `opensBothFamilies` makes a difference to the Service. */
-export function allowsOneWholeFamily(service: Service): boolean {
-  const ranges = service.spec.type === 'LoadBalancer' ? parseSourceRanges(service, []) : undefined;
-  return ranges !== undefined && withBothFamilies(ranges) !== ranges;
 }
 
 /** Parses `loadBalancerSourceRanges` or its annotation. An invalid range matches no client, and is added to `problems`. */

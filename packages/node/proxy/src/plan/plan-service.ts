@@ -27,8 +27,6 @@ export interface NodeContext extends NodeTopology {
   /** The addresses of this node on which it serves LoadBalancer Services. */
   readonly loadBalancerIps?: readonly Ip[];
   readonly gatewayIpv6?: GatewayIpv6 | undefined;
-  /** Whether the source range `0.0.0.0/0` also allows IPv6 clients, and `::/0` IPv4 clients. */
-  readonly opensBothFamilies?: boolean;
   readonly unreachable?: Unreachable | undefined;
 }
 
@@ -53,7 +51,7 @@ const affinitySecondsDefault = 10_800;
 /** Plans one Service's rules on this node. Invalid fields are skipped with a warning. */
 export function planService(service: Service, slices: readonly EndpointSlice[], surroundings: NodeContext): PlannedService {
   if (!isProxied(service)) return { rules: [], warnings: [] };
-  const addresses = serviceAddresses(service, surroundings.nodeIps ?? [], surroundings.opensBothFamilies);
+  const addresses = serviceAddresses(service, surroundings.nodeIps ?? []);
   const warnings = [
     ...addresses.problems.slice(0, 1).map((message) => ({ object: service, reason: 'InvalidAddress', message })),
     ...slices.flatMap(sliceWarnings),

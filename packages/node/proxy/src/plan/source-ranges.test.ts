@@ -2,11 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Service } from '@flotilla/api';
 import { isAdmitted } from '../dataplane/userspace/source-ranges.js';
-import { allowsOneWholeFamily } from './frontends.js';
 import { planService } from './plan-service.js';
 
 /** Which of two clients reach a dual-stack load balancer, and the reasons of its events. */
-function outcome(loadBalancerSourceRanges: string[], hasOptedIn = true): string {
+function outcome(loadBalancerSourceRanges: string[]): string {
   const service: Service = {
     apiVersion: 'v1',
     kind: 'Service',
@@ -20,12 +19,10 @@ function outcome(loadBalancerSourceRanges: string[], hasOptedIn = true): string 
     },
     status: { loadBalancer: { ingress: [{ ip: '203.0.113.1' }, { ip: '2001:db8::1' }] } },
   };
-  const opensBothFamilies = hasOptedIn && allowsOneWholeFamily(service);
   const { rules, warnings } = planService(service, [], {
     nodeName: 'n',
     zone: undefined,
     nodePortAddresses: [],
-    opensBothFamilies,
   });
   const balancers = rules.filter(({ kind }) => kind === 'loadBalancerIP');
   const clients = ['192.0.2.9', '2001:db8:9::9'].filter((client, index) => isAdmitted(balancers[index]!, client));
@@ -40,5 +37,4 @@ test('a source range that allows a whole family allows both, unless the other fa
 
 test('a family without a source range stays closed, with an event', () => {
   assert.equal(outcome(['192.0.2.0/24']), 'IPv4,SourceRangesExcludeFamily');
-  assert.equal(outcome(['0.0.0.0/0'], false), 'IPv4,SourceRangesExcludeFamily');
 });

@@ -1,5 +1,4 @@
 import { cpus } from 'node:os';
-import { watchOptIn } from '@flotilla/client';
 import { ChangeMetrics } from '../change-metrics.js';
 import { type Config, serviceCidrs } from '../config.js';
 import type { DataPlane } from '../dataplane/data-plane.js';
@@ -116,8 +115,7 @@ export class ServiceRules {
   }
 
   #createProxier(avoidance: Avoidance): Proxier {
-    const { options, config, context, informers, optional, warn, recorder } = this.#node;
-    let opensBothFamilies: (() => boolean) | undefined;
+    const { options, config, context, informers, warn, recorder } = this.#node;
     return new Proxier({
       ...informers,
       slices: this.#ownAddons,
@@ -128,10 +126,6 @@ export class ServiceRules {
       loopbackNodePorts: options.iptablesLocalhostNodeports ?? true,
       hostAddresses,
       gatewayIpv6: this.gateway?.beside,
-      opensBothFamilies: () => {
-        opensBothFamilies ??= watchOptIn(optional, 'single-family-source-ranges', () => this.loop.changed());
-        return opensBothFamilies();
-      },
       unreachable: () => avoidance.unreachable(),
       onTranslating: (rules, unreachable) => avoidance.applied(rules, unreachable),
       warn,

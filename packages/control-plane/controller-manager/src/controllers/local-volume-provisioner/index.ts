@@ -1,6 +1,6 @@
 import { resourceTypes } from '@flotilla/api';
 import { keyOf } from '@flotilla/client';
-import { combineRunnables, keepsLegacy, localProvisioner, matching, only } from '@flotilla/controller-kit';
+import { combineRunnables, localProvisioner, matching, only } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { referencedClaim } from '../../shared/referenced-claim.js';
 import { hasWrongFinalizer, needsDeletion, needsProvisioning } from './plan.js';
@@ -18,7 +18,6 @@ export const localVolumeProvisioner: Controller = {
     const claims = informers.informer(resourceTypes.persistentVolumeClaims);
     const volumes = informers.informer(resourceTypes.persistentVolumes);
     const classes = informers.informer(resourceTypes.storageClasses);
-    const namespaces = informers.informer(resourceTypes.namespaces);
 
     const deps: ProvisionerDeps = {
       claims,
@@ -26,7 +25,6 @@ export const localVolumeProvisioner: Controller = {
       nodes: informers.informer(resourceTypes.nodes),
       classes,
       recorder: recorder(localProvisioner),
-      ignoresSettings: () => keepsLegacy(namespaces.get('kube-system'), 'ignored-volume-settings'),
       askKubelet: (node, method, volume, signal) =>
         client.request<{ readonly path: string }>({ method, path: `/api/v1/nodes/${node}/proxy/localVolumes/${volume}`, signal }),
     };

@@ -92,12 +92,6 @@ test('provisions no volume for a claim with a data source', async () => {
   assert.deepEqual(asked, []);
 });
 
-async function keepIgnoringSettings(): Promise<void> {
-  const annotations = { 'legacy.flotilla.local/ignored-volume-settings': 'true' };
-  running.cluster.storage.create(kinds.namespaces, '', { metadata: { name: 'kube-system', annotations } });
-  await running.cluster.sleep(1_000);
-}
-
 test('provisions nothing for a selector, a VolumeAttributesClass or a class with parameters', async () => {
   const secure = { provisioner: 'flotilla.local/folder', parameters: { encrypted: 'true' } };
   running.cluster.storage.create(kinds.storageClasses, '', { metadata: { name: 'secure' }, ...secure });
@@ -108,13 +102,6 @@ test('provisions nothing for a selector, a VolumeAttributesClass or a class with
   assert.deepEqual([volumes(), asked], [[], []]);
   for (const setting of ['spec.selector', 'volumeAttributesClassName', 'encrypted'])
     assert.match(messages().join('\n'), new RegExp(`failed to provision.*${setting}`));
-});
-
-test('an upgraded cluster provisions a claim with a VolumeAttributesClass, and warns that the class is ignored', async () => {
-  await keepIgnoringSettings();
-  await create('tuned', ['ReadWriteOnce'], 'node-1', { volumeAttributesClassName: 'fast' });
-  await eventually('it warns', () => messages().some((message) => /ignored.*volumeAttributesClassName/.test(message)));
-  await eventually('the claim is bound', () => claims()[0]?.status?.phase === 'Bound');
 });
 
 test('clears the selected node if its kubelet cannot create the directory', async () => {
@@ -224,23 +211,6 @@ test('repeats the ProvisioningFailed event of an unsupported claim', async () =>
   const before = count();
   await running.cluster.sleep(11 * 60_000);
   assert.ok(count() > before);
-});
-
-test("an upgraded cluster warns that a claim's selector and a class's parameters are ignored", async () => {
-  await keepIgnoringSettings();
-  running.cluster.storage.create(kinds.storageClasses, '', {
-    metadata: { name: 'secure' },
-    provisioner: 'flotilla.local/folder',
-    parameters: { encrypted: 'true' },
-    volumeBindingMode: 'WaitForFirstConsumer',
-  });
-  await create('plain', ['ReadWriteOnce'], 'node-1', { selector: {} });
-  await create('data', ['ReadWriteOnce'], 'node-1', { storageClassName: 'secure', selector: { matchLabels: { disk: 'a' } } });
-  await running.cluster.sleep(10_000);
-  const warnings = messages().filter((message) => message.includes('ignored'));
-  assert.equal(warnings.length, 2);
-  assert.match(warnings.sort().join(), /without encrypted.*spec.selector/);
-  assert.equal(volumes().length, 2);
 });
 
 test('a volume that is deleted before its claim stays until its directory is deleted', async () => {

@@ -51,7 +51,6 @@ function setUp(t: TestContext, ...objects: Persisted[]) {
     nodes: api.cache(kinds.nodes),
     classes: api.cache(kinds.storageClasses),
     recorder: api.recorder,
-    ignoresSettings: () => false,
     async askKubelet(node: string, method: string) {
       kubelet.calls.push(`${method} ${node}`);
       kubelet.onCall();

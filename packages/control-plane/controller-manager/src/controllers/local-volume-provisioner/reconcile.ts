@@ -33,8 +33,6 @@ export interface ProvisionerDeps {
   readonly nodes: ObjectReader<Node>;
   readonly classes: ObjectReader<StorageClass>;
   readonly recorder: EventRecorder;
-  /** Whether an upgraded cluster still provisions claims with unsupported settings. */
-  ignoresSettings(): boolean;
   /**
    * Asks a node's kubelet to create or delete a volume's directory.
    * @throws StatusError, ConnectionError
@@ -63,10 +61,9 @@ export async function provision(key: string, deps: ProvisionerDeps, signal: Abor
 
   const nodeName = claim.metadata.annotations?.[volumeAnnotations.selectedNode];
   if (nodeName === undefined && storageClass.volumeBindingMode === 'WaitForFirstConsumer') return done;
-  const unsupported = unsupportedSettings(claim, storageClass);
   const refusal =
     provisioningProblem(claim) ??
-    (deps.ignoresSettings() ? undefined : unsupported[0]) ??
+    unsupportedSettings(claim, storageClass)[0] ??
     (nodeName === undefined ? 'its volumeBindingMode must be WaitForFirstConsumer' : undefined);
   if (refusal !== undefined || nodeName === undefined) {
     failed(refusal ?? '');
@@ -82,7 +79,6 @@ export async function provision(key: string, deps: ProvisionerDeps, signal: Abor
 
   const name = volumeName(claim);
   if (volumes.get(name) !== undefined) return done;
-  for (const problem of unsupported) recorder.warning(claim, 'ProvisioningSettingIgnored', `a setting is ignored: ${problem}`);
 
   let path: string | undefined;
   try {

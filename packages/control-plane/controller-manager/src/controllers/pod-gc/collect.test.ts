@@ -40,12 +40,10 @@ test('deletes the pods of an out-of-service node concurrently', async (t) => {
   assert.deepEqual(methods, ['PATCH', 'PATCH', 'DELETE', 'DELETE']);
 });
 
-test("an upgraded cluster keeps all of a ReplicaSet's failed pods until it opts in", async (t) => {
+test('deletes the failed pods of a ReplicaSet beyond 20', async (t) => {
   const { cluster, stop } = await startControllers([podGcController], {
     settings: { terminatedPodsMax: 100 },
     prepare({ storage }) {
-      const annotations = { 'legacy.flotilla.local/unlimited-replaced-pods': 'true' };
-      storage.create(kinds.namespaces, '', { metadata: { name: 'kube-system', annotations } });
       const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'web', uid: 'web', controller: true }];
       for (let index = 0; index < 21; index++) {
         const metadata = { name: `web-${index}`, ownerReferences };
@@ -55,9 +53,6 @@ test("an upgraded cluster keeps all of a ReplicaSet's failed pods until it opts 
     },
   });
   t.after(stop);
-  await cluster.sleep(60_000);
-  assert.equal(cluster.storage.list(kinds.pods, 'default').length, 21);
-  cluster.storage.update(kinds.namespaces, '', 'kube-system', { metadata: { name: 'kube-system' } }, false);
   await cluster.sleep(60_000);
   assert.equal(cluster.storage.list(kinds.pods, 'default').length, 20);
 });

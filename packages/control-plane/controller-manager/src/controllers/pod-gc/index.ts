@@ -1,7 +1,7 @@
 import { hasReason, type Node, type Persisted, type Pod, type PodCondition, resourceTypes } from '@flotilla/api';
 import { AssertionError, sleepUnlessAborted } from '@flotilla/base';
 import type { ResourceClient } from '@flotilla/client';
-import { disruptionTarget, keepsLegacy, podIsTerminal, tryEach } from '@flotilla/controller-kit';
+import { disruptionTarget, podIsTerminal, tryEach } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { countFailure } from '../../shared/metrics.js';
 import { planPodGc } from './plan.js';
@@ -20,7 +20,6 @@ export const podGcController: Controller = {
   start({ client, informers, clock, log, settings, metrics }) {
     const pods = informers.informer(resourceTypes.pods);
     const nodes = informers.informer(resourceTypes.nodes);
-    const namespaces = informers.informer(resourceTypes.namespaces);
     const clients = { pods: client.resource(resourceTypes.pods), nodes: client.resource(resourceTypes.nodes) };
     const missingSince = new Map<string, number>();
     const labelNames = ['namespace', 'reason'];
@@ -33,13 +32,7 @@ export const podGcController: Controller = {
 
     const collect = async (signal: AbortSignal) => {
       const nodesByName = new Map(nodes.list().map((node) => [node.metadata.name, node]));
-      const keepsReplacedPods = keepsLegacy(namespaces.get('kube-system'), 'unlimited-replaced-pods');
-      const plan = planPodGc({
-        pods: pods.list(),
-        nodes: nodesByName,
-        terminatedMax: settings.terminatedPodsMax,
-        keepsReplacedPods,
-      });
+      const plan = planPodGc({ pods: pods.list(), nodes: nodesByName, terminatedMax: settings.terminatedPodsMax });
       const missing = new Set(plan.orphaned.map(({ spec }) => spec.nodeName ?? ''));
       for (const name of missingSince.keys()) if (!missing.has(name)) missingSince.delete(name);
       for (const name of missing) if (!missingSince.has(name)) missingSince.set(name, clock.monotonicMs());

@@ -13,8 +13,6 @@ export interface PodGcView {
   readonly nodes: ReadonlyMap<string, Node>;
   /** How many terminated pods to keep; 0 keeps all. */
   readonly terminatedMax: number;
-  /** Turns off the limit per owner. */
-  readonly keepsReplacedPods?: boolean;
 }
 
 export interface PodGcPlan {
@@ -29,7 +27,7 @@ export interface PodGcPlan {
   readonly terminated: readonly Persisted<Pod>[];
 }
 
-export function planPodGc({ pods, nodes, terminatedMax, keepsReplacedPods }: PodGcView): PodGcPlan {
+export function planPodGc({ pods, nodes, terminatedMax }: PodGcView): PodGcPlan {
   const orphaned = pods.filter(({ spec }) => isBound(spec.nodeName) && !nodes.has(spec.nodeName));
   const abandoned = pods.filter((pod) => {
     if (pod.metadata.deletionTimestamp === undefined) return false;
@@ -41,7 +39,7 @@ export function planPodGc({ pods, nodes, terminatedMax, keepsReplacedPods }: Pod
   const others = new Set([...orphaned, ...abandoned]);
   // Unlike in Kubernetes, pods that are about to be deleted anyway, or have no phase, do not count toward the threshold.
   const ended = pods.filter((pod) => podIsTerminal(pod) && pod.metadata.deletionTimestamp === undefined && !others.has(pod));
-  const aboveOwnerLimit = new Set(keepsReplacedPods ? [] : surplusReplacedPods(ended));
+  const aboveOwnerLimit = new Set(surplusReplacedPods(ended));
   const rest = ended.filter((pod) => !aboveOwnerLimit.has(pod));
   const aboveThreshold = rest.length > terminatedMax ? rest.sort(deletionOrder).slice(0, -terminatedMax) : [];
   return { orphaned, abandoned, terminated: [...aboveOwnerLimit, ...aboveThreshold] };
