@@ -5,7 +5,6 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { legacyBehaviors } from '@flotilla/apiserver/internal/legacy-behaviors.js';
 import { flotillaVersion } from '@flotilla/process';
 import { program, releaseRun, requires } from '@flotilla/testing';
 
@@ -17,12 +16,6 @@ test('the package, the image and the list of releases have the version of the co
   assert.equal(JSON.parse(read('package.json')).version, flotillaVersion);
   assert.equal(/image: flotilla:([\d.]+)/.exec(read('docker-compose.yml'))?.[1], flotillaVersion);
   assert.ok(read('packages/docs/operate/upgrade.md').includes(`| ${flotillaVersion} |`));
-});
-
-test('every legacy switch is on the page of one release', () => {
-  const sections = pages.flatMap((page) => page.split(/^## /m)).filter((section) => section.startsWith('Legacy switches'));
-  const documented = sections.flatMap((section) => section.match(/(?<=^- \*\*`)[\w-]+/gm) ?? []);
-  assert.deepEqual(documented.sort(), legacyBehaviors.map(({ name }) => name).sort());
 });
 
 test('release notes begin with "Before you upgrade"', () => {

@@ -1,4 +1,4 @@
-import { type Definition, resourceTypes, type ServiceCIDR } from '@flotilla/api';
+import { type AddressRules, type Definition, resourceTypes, type ServiceCIDR } from '@flotilla/api';
 import { type Clock, type Logger, type Random, TimeSlices } from '@flotilla/base';
 import type { KeyValueStore } from '@flotilla/store-client';
 import { AdmissionChain, type AdmissionPlugin, type AdmissionReads } from './admission/admission.js';
@@ -40,6 +40,7 @@ export interface RegistryOptions {
   /** Resolves kinds for admission plugins. Removing a definition drops its watch cache. */
   readonly catalogue: Catalogue;
   readonly plugins: readonly AdmissionPlugin[];
+  readonly addressRules?: AddressRules;
   readonly readAggregated?: AdmissionReads['readAggregated'];
   /** If absent, no admission metrics are recorded. */
   readonly admissionMetrics?: AdmissionMetrics | undefined;
@@ -181,6 +182,7 @@ function contextOf(options: RegistryOptions): RegistryContext {
     admission,
     hooks,
     writers: options.writers,
+    addressRules: options.addressRules,
     timeSlices: new TimeSlices(clock),
     expiredRevision: options.expiredRevision,
     clock,

@@ -125,7 +125,6 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
     reviews: servedReviews,
     watchList: options.runtimeConfig.watchList,
     sessionsNeedCreate: options.runtimeConfig.sessionsNeedCreate,
-    log,
     registry,
     authorizer,
     authenticateToken: (token, audiences) => authenticateToken(tokens, token, audiences),

@@ -174,8 +174,8 @@ export interface Definition<T extends KubernetesObject = KubernetesObject> {
    */
   validateStored?(object: Draft<T>): readonly FieldError[];
   /**
-   * Rules that earlier releases did not enforce. An update may keep the stored object's errors, and an upgraded
-   * cluster only warns until its owner opts in.
+   * Rules that stored objects may break, and that run only on an otherwise valid object. An update may keep the stored
+   * object's errors, also in a CRD or a custom resource.
    */
   validateStrictly?(draft: Draft<T>): readonly FieldError[];
   /** Additional validation on create. */

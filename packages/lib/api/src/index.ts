@@ -271,6 +271,7 @@ export { claimNameOf, claimNamesOf } from './pods/claim-names.js';
 export { defaultPodTemplate } from './pods/default-pod-spec.js';
 export { isMirror, mirrorAnnotation } from './pods/mirror.js';
 export { type Amounts, addAmounts, podAmounts } from './pods/pod-amounts.js';
+export { podPartsOf, podSpecPath, podTemplateResources } from './pods/pod-templates.js';
 export {
   deviceClassFor,
   deviceKeyOf,
@@ -330,15 +331,14 @@ export {
   prepareForStatusUpdate,
   prepareForUpdate,
 } from './strategy/prepare.js';
-export { strictErrors } from './strategy/ratchet.js';
+export { type AddressRules, strictErrors } from './strategy/strict-errors.js';
 export { checkCreate, checkPartUpdate, checkStatusUpdate, checkUpdate } from './strategy/validate.js';
 export { applySchemaDefaults, dropForbiddenNulls } from './structural/apply-schema-defaults.js';
-export { looseDateTimeErrors } from './structural/date-times.js';
 export { isUnchanged } from './structural/is-unchanged.js';
 export { pruneObject } from './structural/prune.js';
 export { ruleErrorPath } from './structural/rule-path.js';
-export { dropForbiddenFields, nonportableValueErrors } from './structural/strict-values.js';
 export { additionalSchema, type StructuralSchema } from './structural/structural-schema.js';
+export { rejectsLoopbackEndpoints } from './validation/address-errors.js';
 export { validateDomainPrefixedPath } from './validation/domain-prefixed-path.js';
 export { equalSpecs } from './validation/equal-specs.js';
 export { fieldManagerBytesMax, isPrintable, validateFieldManager } from './validation/field-manager.js';
@@ -353,7 +353,6 @@ export {
   qualifiedNameProblems,
 } from './validation/names.js';
 export { validateAnnotations, validateLabels } from './validation/object-meta.js';
-export { cidrAmbiguity, ipAmbiguity } from './validation/strict-ip.js';
 export { compareVersions } from './values/compare-versions.js';
 export { goDurationText, parseGoDuration } from './values/go-duration.js';
 export { goEscapes, goJson, goQuoted } from './values/go-quoted.js';

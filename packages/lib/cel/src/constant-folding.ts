@@ -1,7 +1,7 @@
 import type { Expression } from './ast.js';
 import { CostMeter } from './cost.js';
 import { childrenOf } from './depth.js';
-import type { Frame, Step } from './frame.js';
+import type { Step } from './frame.js';
 import { CelUint, isList, type Value } from './values.js';
 
 const conversions: ReadonlySet<string> = new Set([
@@ -24,19 +24,12 @@ export function isConstant(expression: Expression): boolean {
   return isFoldable && childrenOf(expression).every(isConstant);
 }
 
-/** Returns a function that evaluates a constant step at no runtime cost, and only once unless its value has to be tolerated. */
-export function fold(step: Step): (frame: Pick<Frame, 'tolerates'>) => Value {
+/** Returns a function that evaluates a constant step only once, and at no runtime cost. */
+export function fold(step: Step): () => Value {
   let value: Value | undefined;
-  return (frame) => {
-    if (value !== undefined) return value;
-    let differs = false;
-    const tolerates = (difference: string) => {
-      differs = true;
-      return frame.tolerates(difference);
-    };
-    const result = step({ activation: () => undefined, meter: new CostMeter(), tolerates, locals: undefined });
-    if (!differs) value = result;
-    return result;
+  return () => {
+    if (value === undefined) value = step({ activation: () => undefined, meter: new CostMeter(), locals: undefined });
+    return value;
   };
 }
 

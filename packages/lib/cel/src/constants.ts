@@ -14,7 +14,7 @@ function checkPattern(pattern: Value): void {
  * @throws CelError
  */
 export function constantValue(expression: Expression): Value {
-  return fold(plan(expression))({ tolerates: () => true }); // Stored expressions must keep compiling.
+  return fold(plan(expression))();
 }
 
 /**

@@ -4,17 +4,10 @@ import { CelError, noSuchOverload, type Value } from './values.js';
 /** Resolves a variable by name. Returns undefined if it is not bound. */
 export type Activation = (name: string) => Value | undefined;
 
-/**
- * Called where Kubernetes fails or has another result than earlier releases of Flotilla.
- * @returns true to keep the earlier result
- */
-export type Tolerates = (difference: string) => boolean;
-
 /** The context of one evaluation. Variables bound by macros form a linked list, innermost first. */
 export interface Frame {
   readonly activation: Activation;
   readonly meter: CostMeter;
-  readonly tolerates: Tolerates;
   readonly locals: Local | undefined;
 }
 
@@ -31,12 +24,7 @@ interface Local {
 export type Step = (frame: Frame) => Value;
 
 export function bind(frame: Frame, name: string, value: Value): Frame {
-  return {
-    activation: frame.activation,
-    meter: frame.meter,
-    tolerates: frame.tolerates,
-    locals: { name, value, outer: frame.locals },
-  };
+  return { activation: frame.activation, meter: frame.meter, locals: { name, value, outer: frame.locals } };
 }
 
 /**

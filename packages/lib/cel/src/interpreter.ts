@@ -92,8 +92,7 @@ function planSelect({ operand, field, mode }: Select, rootCost: number): Step {
     if (returnsOptional) return new CelOptional(member);
     const result = member === undefined ? unsetFieldValue(value, field) : member;
     const isNullField = isAbsent && container instanceof JsonObject && container.type.isStructural === true;
-    if (result === undefined || (isNullField && !frame.tolerates(`in Kubernetes, the null field ${field} is absent`)))
-      throw new CelError(`no such key: ${field}`);
+    if (result === undefined || isNullField) throw new CelError(`no such key: ${field}`);
     return result;
   };
 }
@@ -151,12 +150,7 @@ function planCall(expression: Call): Step {
     }
     const result = overload.run(values);
     frame.meter.charge(overload.cost?.(values, result) ?? callCost);
-    const strict = overload.inKubernetes?.(values, result);
-    if (strict === undefined) return result;
-    const outcome = strict instanceof CelError ? `fails: ${strict.message}` : 'has another result';
-    if (frame.tolerates(`in Kubernetes, ${name.replaceAll('_', '')} ${outcome}`)) return result;
-    if (strict instanceof CelError) throw strict;
-    return strict;
+    return result;
   };
   const [element, list] = args;
   const isConstantSearch = name === '@in' && expression.args.slice(1).every(isConstant);

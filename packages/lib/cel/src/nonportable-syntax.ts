@@ -1,3 +1,4 @@
+import { type FieldError, invalid, isRecord } from '@flotilla/api';
 import type { Expression } from './ast.js';
 import { childrenOf } from './depth.js';
 import { tokenize } from './lexer.js';
@@ -5,7 +6,30 @@ import { parse } from './parser.js';
 import { namedTypes, qualifiedName } from './scope.js';
 import { CelSyntaxError } from './syntax-error.js';
 
-/** Returns why Kubernetes would not compile an expression that `compile` accepts, so that stored ones keep working. */
+const expressionFields = new Set(['expression', 'messageExpression', 'valueExpression', 'rule']);
+/** In a CRD's schema, these hold values of the custom resource. */
+const dataFields = new Set(['default', 'example', 'enum']);
+
+/**
+ * Reports the expressions of a CRD, an admission policy or a webhook configuration whose syntax Kubernetes rejects.
+ * `compile` accepts that syntax, so that stored expressions keep working.
+ */
+export function expressionSyntaxErrors(object: object): FieldError[] {
+  return ['spec', 'webhooks'].flatMap((field) => syntaxErrors(Reflect.get(object, field), field));
+}
+
+function syntaxErrors(value: unknown, path: string): FieldError[] {
+  if (Array.isArray(value)) return value.flatMap((item, index) => syntaxErrors(item, `${path}[${index}]`));
+  if (!isRecord(value)) return [];
+  return Object.entries(value).flatMap(([name, field]) => {
+    if (dataFields.has(name) && !path.endsWith('.properties')) return [];
+    if (typeof field !== 'string') return syntaxErrors(field, `${path}.${name}`);
+    const problem = expressionFields.has(name) ? nonportableSyntax(field) : undefined;
+    return problem === undefined ? [] : invalid(`${path}.${name}`, field, `compilation failed: ${problem}`);
+  });
+}
+
+/** Returns why Kubernetes would not compile an expression that `compile` accepts. */
 export function nonportableSyntax(source: string): string | undefined {
   if (!/`|kubernetes\s*\.\s*[A-Za]|\bsets\b/.test(source)) return undefined;
   try {

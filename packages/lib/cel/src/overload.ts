@@ -1,5 +1,5 @@
 import { type CelType, parseTypeText, splitTypes } from './types.js';
-import { type CelError, matchesType, type Value } from './values.js';
+import { matchesType, type Value } from './values.js';
 
 /** One overload of a function, for one list of parameter types. */
 export interface Overload {
@@ -12,8 +12,6 @@ export interface Overload {
   run(args: readonly Value[]): Value;
   /** The runtime cost, excluding the arguments. If undefined, it is one unit. */
   readonly cost: ((args: readonly Value[], result: Value) => number) | undefined;
-  /** Returns Kubernetes' result or error for the arguments, or undefined if it is that of `run`. */
-  readonly inKubernetes?: (args: readonly Value[], result: Value) => Value | CelError | undefined;
 }
 
 /** An overload's implementation. It is called only with values that match the signature. */
@@ -40,15 +38,6 @@ export function overload(signature: string, run: Implementation, cost?: CostFunc
 export function qualifiedOverload(namespace: string, signature: string, run: Implementation, cost?: CostFunction): Overload {
   const bare = overload(signature, run, cost);
   return { ...bare, name: `${namespace}.${bare.name}` };
-}
-
-/**
- * Adds the cases in which Kubernetes is stricter than the overload's implementation, which upgraded clusters keep.
- * @param correct called with the result and the arguments
- */
-// biome-ignore lint/suspicious/noExplicitAny: as for `Implementation`
-export function stricter(lenient: Overload, correct: (result: any, ...args: any[]) => Value | CelError | undefined): Overload {
-  return { ...lenient, inKubernetes: (args, result) => correct(result, ...args) };
 }
 
 export function accepts({ parameters }: Overload, args: readonly Value[]): boolean {

@@ -6,7 +6,7 @@ import { childrenOf } from './depth.js';
 import { baseEnvironment, type Environment } from './environment.js';
 import { estimateCost } from './estimate/estimate.js';
 import type { DeclaredSize } from './estimate/operand.js';
-import type { Activation, Step, Tolerates } from './frame.js';
+import type { Activation, Step } from './frame.js';
 import { plan } from './interpreter.js';
 import { literalIssues } from './literal-issues.js';
 import { parse } from './parser.js';
@@ -51,15 +51,10 @@ export class Program {
    * @param onCost receives the actual cost, even if the evaluation throws
    * @throws CelError if the evaluation fails, or CelCostError if it costs more than `limit`
    */
-  evaluate(
-    activation: Activation,
-    onCost: (units: number) => void = () => {},
-    limit: number = perCallCostMax,
-    tolerates: Tolerates = () => false,
-  ): Value {
+  evaluate(activation: Activation, onCost: (units: number) => void = () => {}, limit: number = perCallCostMax): Value {
     const meter = new CostMeter(limit);
     try {
-      return this.#step({ activation, meter, tolerates, locals: undefined });
+      return this.#step({ activation, meter, locals: undefined });
     } finally {
       onCost(meter.spent);
     }

@@ -1,27 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { adapt, CelError, celTypes, compile, nonportableSyntax, structuralType } from './index.js';
+import { adapt, CelError, celTypes, compile, structuralType } from './index.js';
+import { nonportableSyntax } from './nonportable-syntax.js';
 
 const self = structuralType({ type: 'object', properties: { owner: { type: 'string', nullable: true } } }) ?? celTypes.dyn;
 
-/** The result without and with tolerance, and whether the latter was needed. */
-function outcomes(source: string) {
-  const program = compile(source, new Map([['self', self]]));
-  let isReported = false;
-  const run = (tolerates: boolean) => {
-    const report = () => {
-      isReported = true;
-      return tolerates;
-    };
-    try {
-      return program.evaluate(() => adapt({ owner: null }, self), undefined, undefined, report);
-    } catch (error) {
-      if (error instanceof CelError) return 'error';
-      throw error;
-    }
-  };
-  const lenient = run(true);
-  return { strict: run(false), lenient, isReported };
+function outcome(source: string) {
+  try {
+    return compile(source, new Map([['self', self]])).evaluate(() => adapt({ owner: null }, self));
+  } catch (error) {
+    if (error instanceof CelError) return 'error';
+    throw error;
+  }
 }
 
 const large = '18446744073709551616';
@@ -31,7 +21,7 @@ for (const [source, strict] of [
   ['int(-9223372036854775808.0) < 0', 'error'],
   ['double("1e999") > 1.0', 'error'],
   ['(-9223372036854775807 - 1) % -1 == 0', 'error'],
-  ['timestamp("2020-01-01T24:00:00Z").getDate() == 2', 'error'],
+  ['timestamp("2020-01-01T24" + ":00:00Z").getDate() == 2', 'error'],
   ['timestamp(0).getHours("europe/berlin") == 1', 'error'],
   ['timestamp(0).getHours("asia/kolkata") == 5', 'error'],
   [`semver("${large}.0.0").minor() == 0`, 'error'],
@@ -46,8 +36,7 @@ for (const [source, strict] of [
   ['quantity("1000m").asInteger() == 1', 'error'],
   ['quantity("3") == quantity("1").add(2)', 'error'],
 ] as const) {
-  test(`${source} is true only if that is tolerated`, () =>
-    assert.deepEqual(outcomes(source), { strict, lenient: true, isReported: true }));
+  test(`${source} gives ${strict}, as in Kubernetes`, () => assert.equal(outcome(source), strict));
 }
 
 for (const source of [
@@ -59,8 +48,7 @@ for (const source of [
   '["0", "10", "1.5k", "2e3", "512Mi", "10Ti", "1E"].all(text, quantity(text).isInteger())',
   'quantity("1").add(2) == quantity("3")',
 ]) {
-  test(`${source} needs no tolerance`, () =>
-    assert.deepEqual(outcomes(source), { strict: true, lenient: true, isReported: false }));
+  test(`${source} is true`, () => assert.equal(outcome(source), true));
 }
 
 test('nonportableSyntax names the syntax that Kubernetes does not compile, and ignores strings', () => {

@@ -14,6 +14,8 @@ const durationMax = 2n ** 63n - 1n;
  * @throws CelError
  */
 export function parseTimestamp(text: string): CelTimestamp {
+  // `Date` reads the hour 24 as the next day, and Go rejects it.
+  if (text.includes('T24')) throw notATimestamp();
   const { nanos, offsetMinutes } = parseRfc3339(text);
   return checkedTimestamp(nanos, offsetMinutes);
 }
@@ -37,10 +39,12 @@ export function parseRfc3339(text: string): CelTimestamp {
     /^(\d{4}-\d\d-\d\d)T(\d\d?:\d\d:\d\d)(?:[.,](\d{1,9})\d*)?(Z|[+-]\d\d:\d\d)$/.exec(text) ?? [];
   const local = `${date}T${time.padStart(8, '0')}`;
   const ms = zone === undefined ? Number.NaN : Date.parse(local + zone);
-  if (Number.isNaN(ms) || !isCalendarDay(text)) {
-    throw new CelError("type conversion error from 'string' to 'google.protobuf.Timestamp'");
-  }
+  if (Number.isNaN(ms) || !isCalendarDay(text)) throw notATimestamp();
   return new CelTimestamp(BigInt(ms) * 1_000_000n + BigInt(fraction.padEnd(9, '0')), (Date.parse(`${local}Z`) - ms) / 60_000);
+}
+
+function notATimestamp(): CelError {
+  return new CelError("type conversion error from 'string' to 'google.protobuf.Timestamp'");
 }
 
 function isCalendarDay(text: string): boolean {

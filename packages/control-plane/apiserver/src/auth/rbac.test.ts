@@ -233,7 +233,7 @@ test('impersonates a UID and extras, but rejects a UID without a user', async ()
   assert.equal((await whoAmI({ 'impersonate-uid': 'u-9' })).code, 400);
 });
 
-test('escalate with resourceNames applies to a POST only in an upgraded cluster, and always to an apply', async () => {
+test('escalate with resourceNames applies to an apply, but not to a POST', async () => {
   const rules = [
     { ...roleWriter, verbs: ['get', 'create', 'patch'] },
     { ...escalates, resourceNames: ['posted', 'applied'] },
@@ -248,9 +248,4 @@ test('escalate with resourceNames applies to a POST only in an upgraded cluster,
   const post = () => send('POST', 'roles', 'posted', 'application/json');
   assert.equal(await post(), 403);
   assert.equal(await send('PATCH', 'roles/applied?fieldManager=test', 'applied', 'application/apply-patch+yaml'), 201);
-  const body = { metadata: { annotations: { 'legacy.flotilla.local/named-escalate': 'true' } } };
-  const headers = { 'content-type': 'application/merge-patch+json' };
-  await server.call('/api/v1/namespaces/kube-system', { method: 'PATCH', body, headers });
-  await server.call('/api/v1/namespaces');
-  assert.equal(await post(), 201);
 });

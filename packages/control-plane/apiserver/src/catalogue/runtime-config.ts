@@ -12,11 +12,8 @@ const extensionGroups = ['apiextensions.k8s.io', 'apiregistration.k8s.io'];
 export class RuntimeConfig {
   /** Whether a watch may begin with the current objects (`sendInitialEvents`). */
   readonly watchList: boolean;
-  /**
-   * Whether exec, attach and port-forward require the `create` verb. If undefined, they do unless
-   * the cluster keeps the `execWithGet` legacy behavior.
-   */
-  readonly sessionsNeedCreate: boolean | undefined;
+  /** Whether exec, attach and port-forward require the `create` verb. */
+  readonly sessionsNeedCreate: boolean;
   readonly constrainedImpersonation: boolean;
   readonly #resize: boolean;
   readonly #settings = new Map<string, boolean>();
@@ -27,7 +24,7 @@ export class RuntimeConfig {
    */
   constructor(entries: readonly string[] = [], gates: FeatureGates = new Map()) {
     this.watchList = gates.get('WatchList') ?? true;
-    this.sessionsNeedCreate = gates.get('AuthorizePodWebsocketUpgradeCreatePermission');
+    this.sessionsNeedCreate = gates.get('AuthorizePodWebsocketUpgradeCreatePermission') ?? true;
     this.constrainedImpersonation = gates.get('ConstrainedImpersonation') ?? true;
     this.#resize = gates.get('InPlacePodVerticalScaling') ?? true;
     for (const entry of entries) {

@@ -175,15 +175,13 @@ test('the error for a rule with a fieldPath prints properties as .name and map k
   );
 });
 
-test('a rule that fails only in Kubernetes rejects a new value, and warns of an unchanged one or in an upgraded cluster', () => {
-  const schema = spec([{ rule: 'quantity(self.size).isInteger()' }], { size: { type: 'string' } });
+test('a rule that is false or cannot be evaluated rejects a new value, and warns of an unchanged one', () => {
   const object = { spec: { size: '1.5Gi' } };
-  const counts = (isLenient: boolean, old?: typeof object) => {
-    const { errors, forgiven } = ruleCheck(schema, () => isLenient)(object, old);
-    return `${errors.length} errors, ${forgiven.length} warnings`;
-  };
-  assert.deepEqual(
-    { created: counts(false), unchanged: counts(false, object), upgraded: counts(true) },
-    { created: '1 errors, 0 warnings', unchanged: '0 errors, 1 warnings', upgraded: '0 errors, 1 warnings' },
-  );
+  for (const rule of ['quantity(self.size).isInteger()', 'quantity(self.size).asInteger() > 0']) {
+    const counts = (old?: typeof object) => {
+      const { errors, forgiven } = ruleCheck(spec([{ rule }], { size: { type: 'string' } }))(object, old);
+      return `${errors.length} errors, ${forgiven.length} warnings`;
+    };
+    assert.deepEqual([counts(), counts(object)], ['1 errors, 0 warnings', '0 errors, 1 warnings'], rule);
+  }
 });

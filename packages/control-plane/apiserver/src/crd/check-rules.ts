@@ -7,10 +7,8 @@ import {
   NoSuchOverloadError,
   type Program,
   runtimeCostBudget,
-  type Tolerates,
   type Value,
 } from '@flotilla/cel';
-import { legacyWarning, lenientCel } from '../legacy-behaviors.js';
 import { type Finding, findingError, type Outcome } from './rule-errors.js';
 import { type Evaluation, evaluationsOf, Site } from './rule-evaluations.js';
 import { type BrokenRule, type RuleNode, ruleTree } from './rule-node.js';
@@ -22,23 +20,18 @@ interface Budget {
 }
 
 interface Report {
-  readonly type: Finding['type'];
   readonly error: FieldError;
   /** Whether the client gets a warning in place of a rejection. */
   readonly isForgiven: boolean;
 }
 
-/**
- * Compiles a schema's `x-kubernetes-validations` once and returns the function that runs them.
- * @param isLenient whether the cluster keeps the legacy behavior `lenient-cel`
- */
-export function ruleCheck(schema: StructuralSchema, isLenient: () => boolean = () => false): RuleCheck {
+/** Compiles a schema's `x-kubernetes-validations` once and returns the function that runs them. */
+export function ruleCheck(schema: StructuralSchema): RuleCheck {
   const broken: BrokenRule[] = [];
   const root = ruleTree(schema, '', broken);
   if (root === undefined) return () => ({ errors: [], forgiven: [] });
 
-  const check: RuleCheck = (object, old) =>
-    bySeverity(runRules(new Site(root, object, old, ''), { left: runtimeCostBudget }, isLenient));
+  const check: RuleCheck = (object, old) => bySeverity(runRules(new Site(root, object, old, ''), { left: runtimeCostBudget }));
   if (broken.length > 0) check.uncompiled = (object) => uncompiledRuleErrors(root, { ...object, metadata: null });
   return check;
 }
@@ -49,12 +42,10 @@ export function ruleCheck(schema: StructuralSchema, isLenient: () => boolean = (
  */
 export function defaultErrors(root: RuleNode): FieldError[] {
   const budget = { left: runtimeCostBudget };
-  // A default that passes only with tolerance is reported for each object that gets it, and not here.
-  const failuresAt = (site: Site) => runRules(site, budget, () => true).filter(({ type }) => type !== 'not-portable');
 
   const reports = defaultSites(root, '').flatMap((site) => {
-    const onUpdate = failuresAt(site);
-    return onUpdate.length > 0 ? onUpdate : failuresAt(new Site(site.node, site.value, undefined, site.path));
+    const onUpdate = runRules(site, budget);
+    return onUpdate.length > 0 ? onUpdate : runRules(new Site(site.node, site.value, undefined, site.path), budget);
   });
   const { errors, forgiven } = bySeverity(reports);
   return [...errors, ...forgiven];
@@ -75,29 +66,22 @@ function bySeverity(reports: readonly Report[]): { errors: FieldError[]; forgive
 }
 
 /** Runs the evaluations of a value until the budget is spent. The evaluation that spends it reports that. */
-function runRules(root: Site, budget: Budget, isLenient: () => boolean): readonly Report[] {
+function runRules(root: Site, budget: Budget): readonly Report[] {
   const reports: Report[] = [];
   for (const evaluation of evaluationsOf(root)) {
     if (budget.left < 0) break;
     const { program, message, usesOldSelf, site } = evaluation;
     const report = (finding: Finding, isForgiven: boolean) =>
-      reports.push({ type: finding.type, error: findingError(evaluation, finding), isForgiven });
+      reports.push({ error: findingError(evaluation, finding), isForgiven });
     // Ratcheting: an update may keep a value that is already stored, except under a transition rule.
     const isRatcheted = () => !usesOldSelf && site.isUnchanged();
 
-    // Ratcheting also covers CEL that Kubernetes would reject, so that an object from before the opt-in can be updated.
-    let tolerated: string | undefined;
-    const outcome = evaluate(program, evaluation, budget, (difference) => {
-      if (isLenient()) tolerated ??= `${difference}; ${legacyWarning(lenientCel)}`;
-      else if (isRatcheted()) tolerated ??= difference;
-      return tolerated !== undefined;
-    });
-    if (tolerated !== undefined) report({ type: 'not-portable', difference: tolerated }, true);
-
+    const outcome = evaluate(program, evaluation, budget);
     if (outcome.type !== 'value') {
-      report({ type: 'not-evaluated', fault: outcome }, false);
+      // Running out of budget is never forgiven, because it skips the remaining rules.
+      report({ type: 'not-evaluated', fault: outcome }, budget.left >= 0 && isRatcheted());
     } else if (outcome.value !== true) {
-      const explanation = message && evaluate(message, evaluation, budget, isLenient);
+      const explanation = message && evaluate(message, evaluation, budget);
       report({ type: 'violated', explanation }, isRatcheted());
     }
   }
@@ -105,11 +89,11 @@ function runRules(root: Site, budget: Budget, isLenient: () => boolean): readonl
 }
 
 /** Charges an expression to the budget. One that exceeds the limit for a single expression spends the whole budget. */
-function evaluate(program: Program, evaluation: Evaluation, budget: Budget, tolerates: Tolerates): Outcome {
+function evaluate(program: Program, evaluation: Evaluation, budget: Budget): Outcome {
   const variables = (name: string) => variableOf(evaluation, name);
   const budgetSpent = { type: 'budget-spent', cause: '' } as const;
   try {
-    const value = program.evaluate(variables, (units) => (budget.left -= units), undefined, tolerates);
+    const value = program.evaluate(variables, (units) => (budget.left -= units));
     return budget.left < 0 ? budgetSpent : { type: 'value', value };
   } catch (error) {
     if (budget.left < 0) return budgetSpent;

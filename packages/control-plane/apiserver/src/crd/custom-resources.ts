@@ -14,7 +14,6 @@ import {
 import { backoffMs, type Cancel, type Clock, defined, type Logger, type Random } from '@flotilla/base';
 import { followResource, type Tombstone } from '../auth/followed-resource.js';
 import type { LiveCatalogue } from '../catalogue/catalogue.js';
-import { legacyReader, lenientCel } from '../legacy-behaviors.js';
 import { crdRetryMaxMs, crdRetryMinMs } from '../limits.js';
 import { listAllOptions, type Registry } from '../requests/registry.js';
 import { apiServerUser } from '../requests/user-info.js';
@@ -54,8 +53,6 @@ export class CustomResources {
   readonly #busy = new Set<string>();
   /** The last queued CRD status update of each API group. The next update in that group waits for it. */
   readonly #statusUpdates = new Map<string, Promise<void>>();
-  /** Until the store has been read, the cluster may be an upgraded one. */
-  #keepsLenientCel = () => true;
   #loaded: Promise<void> = Promise.resolve();
   readonly #retries = new Map<string, { readonly failures: number; readonly cancel: Cancel }>();
 
@@ -75,7 +72,7 @@ export class CustomResources {
       delete: (gone: Tombstone) => this.#onDelete(gone),
     };
     this.#loaded = followResource({ registry, definition, follower, signal, clock, random, log });
-    [this.#keepsLenientCel] = await Promise.all([legacyReader(registry, lenientCel), this.#loaded]);
+    await this.#loaded;
   }
 
   /** Loads every CRD written so far through any API server, without waiting for the watch. */
@@ -142,7 +139,7 @@ export class CustomResources {
       return unserved.find((one) => apiVersionOf(one) === apiVersion);
     };
     return storedFirst.map((version) => ({
-      ...customDefinition(crd, version, { conversionOf, rulesOf: (schema) => ruleCheck(schema, () => this.#keepsLenientCel()) }),
+      ...customDefinition(crd, version, { conversionOf, rulesOf: ruleCheck }),
       terminating,
       unservedVersion,
     }));

@@ -4,6 +4,7 @@ import { until } from '@flotilla/testing';
 import { TestServer } from '../testing/api-servers.js';
 import { establish } from '../testing/custom-resources.js';
 import type { Loose } from '../testing/registries.js';
+import { storeUnvalidated } from '../testing/store-unvalidated.js';
 import { WebhookServer, webhookCaBundle } from '../testing/webhook-server.js';
 import { planStatus } from './plan-status.js';
 
@@ -145,20 +146,14 @@ test('an apply to the status subresource owns no metadata', async () => {
   assert.deepEqual(json.metadata.managedFields[0].fieldsV1, { 'f:status': { 'f:a': {} } });
 });
 
-test('rejects a date-time that is not RFC 3339, unless it is already stored or the legacy behavior loose-date-times is on', async () => {
+test('rejects a date-time that is not RFC 3339, unless it is already stored', async () => {
   await establish(server, crdOf('times', { at: { type: 'string', format: 'date-time' }, a: text }));
-  const keep = (value: string | null) =>
-    patch('/api/v1/namespaces/kube-system', 'merge', {
-      metadata: { annotations: { 'legacy.flotilla.local/loose-date-times': value } },
-    }).then(() => server.call('/api/v1/namespaces'));
   const at = '2024-01-01T10:00:00';
   assert.match((await apply('times', 'v1', 'one', { at })).json.message, /at in body must be of type date-time/);
-  await keep('true');
-  const kept = await apply('times', 'v1', 'one', { at });
-  assert.deepEqual([kept.code, /loose-date-times/.test(String(kept.headers['warning']))], [201, true]);
-  await keep(null);
+  const times = server.registries.catalogues[0]?.definitions.find(({ plural }) => plural === 'times') ?? assert.fail();
+  await storeUnvalidated(server.registries, times, { metadata: { name: 'x' }, at });
   assert.equal((await apply('times', 'v1', 'one', { at, a: 'other' })).code, 200);
-  assert.equal((await apply('times', 'v1', 'one', { at: '2024-01-01 10:00:00Z' })).code, 422);
+  assert.equal((await patch(`/apis/${group}/v1/times/x`, 'merge', { at: '2024-01-01 10:00:00Z' })).code, 422);
 });
 
 test('deleting a CRD deletes its objects even if no version is served and a webhook is down', async () => {

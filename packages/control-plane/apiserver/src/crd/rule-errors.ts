@@ -22,7 +22,6 @@ export type Outcome = { readonly type: 'value'; readonly value: Value } | Fault;
 
 /** Something to report about an evaluation. */
 export type Finding =
-  | { readonly type: 'not-portable'; readonly difference: string }
   | { readonly type: 'not-evaluated'; readonly fault: Fault }
   /** `explanation` is the outcome of the rule's `messageExpression`, if it has one. */
   | { readonly type: 'violated'; readonly explanation: Outcome | undefined };
@@ -55,7 +54,6 @@ export function findingError({ rule, site }: Evaluation, finding: Finding): Fiel
   const { schema } = site.node;
   const label = (rule.message || rule.rule).trim();
   const aboutRule = (detail: string) => invalid(site.path || '<nil>', schema.type ?? '', detail);
-  if (finding.type === 'not-portable') return aboutRule(`rule ${label}: ${finding.difference}`);
   if (finding.type === 'not-evaluated') return aboutRule(faultTexts[finding.fault.type].inRule(finding.fault.cause, label));
 
   const field = [site.path, ruleErrorPath(rule.fieldPath ?? '', schema)].filter((part) => part !== '').join('.') || '<nil>';

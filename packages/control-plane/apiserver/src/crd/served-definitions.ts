@@ -50,7 +50,8 @@ type StoredSchemas = readonly { readonly schema: StructuralSchema }[];
 function brokenRules(path: string, schema: StructuralSchema, unchanged: boolean, before: StoredSchemas): FieldError[] {
   const broken: BrokenRule[] = [];
   const rules = ruleTree(schema, path, broken);
-  const errors = broken.map((found) => invalid(found.path, found.value, found.detail));
+  // A stored rule that does not compile must not block the CRD's updates, among them the removal of its finalizers.
+  const errors = unchanged ? [] : broken.map((found) => invalid(found.path, found.value, found.detail));
   if (rules === undefined) return errors;
   errors.push(...costErrors(rules, path, unchanged));
   return errors.length > 0 || unchanged ? errors : newDefaultErrors(path, rules, before);

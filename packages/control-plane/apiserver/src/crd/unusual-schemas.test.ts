@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { after, before, type TestContext, test } from 'node:test';
-import { kinds } from '@flotilla/api';
+import { after, before, test } from 'node:test';
 import { TestServer } from '../testing/api-servers.js';
 import { cronTabs, establish } from '../testing/custom-resources.js';
 import type { Loose } from '../testing/registries.js';
+import { storeUnvalidated } from '../testing/store-unvalidated.js';
 
 const crds = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 const tabs = '/apis/stable.example.com/v1/namespaces/default/crontabs';
@@ -42,24 +42,10 @@ const patch = (type: string) => (name: string, manager: string, spec: object) =>
 const apply = patch('application/apply-patch+yaml');
 const merge = patch('application/merge-patch+json');
 
-async function setLenient(value: string | null): Promise<void> {
-  const client = server.registries.at();
-  await client.patch(kinds.namespaces, 'kube-system', {
-    metadata: { annotations: { 'legacy.flotilla.local/lenient-validation': value } },
-  });
-  await client.list(kinds.namespaces); // waits for the cache
-}
-
-async function assertRejectedUnlessLenient(t: TestContext, path: string, body: object, message: RegExp): Promise<Loose> {
+async function assertRejected(path: string, body: object, message: RegExp): Promise<void> {
   const rejected = await server.call(path, { method: 'POST', body });
   assert.equal(rejected.code, 422, rejected.text);
   assert.match(rejected.json.message, message);
-  t.after(() => setLenient(null));
-  await setLenient('true');
-  const accepted = await server.call(path, { method: 'POST', body });
-  assert.equal(accepted.code, 201, accepted.text);
-  assert.match(String(accepted.headers['warning']), /lenient-validation/);
-  return accepted.json;
 }
 
 test('applies merge a set below a field without a type', async () => {
@@ -80,9 +66,8 @@ test('the default of an embedded resource loses its unknown metadata', async () 
   assert.deepEqual((await apply('default', 'ann', {})).json.spec.template.metadata, { name: 'a' });
 });
 
-test('a field below additionalProperties: false is rejected, or pruned in an upgraded cluster', async (t) => {
-  const { spec } = await assertRejectedUnlessLenient(t, tabs, tab('closed', { closed: { a: 1 } }), /forbidden property/);
-  assert.deepEqual(spec.closed, {});
+test('a field below additionalProperties: false is rejected', async () => {
+  await assertRejected(tabs, tab('closed', { closed: { a: 1 } }), /forbidden property/);
 });
 
 for (const [name, spec, message] of [
@@ -90,9 +75,10 @@ for (const [name, spec, message] of [
   ['float', { ratio: 1e39 }, /format float/],
   ['selector', { any: { selector: {} } }, /expected string/],
 ] as const) {
-  test(`only an upgraded cluster accepts an invalid ${name}, and its object may keep it`, async (t) => {
-    await assertRejectedUnlessLenient(t, tabs, tab(name, spec), message);
-    await setLenient(null);
+  test(`an invalid ${name} is rejected, but a stored object may keep it`, async () => {
+    await assertRejected(tabs, tab(name, spec), message);
+    const definition = server.registries.catalogues[0]?.definitions.find(({ kind }) => kind === 'CronTab') ?? assert.fail();
+    await storeUnvalidated(server.registries, definition, tab(name, spec));
     assert.equal((await merge(name, 'ann', { replicas: 2 })).code, 200);
   });
 }
@@ -120,9 +106,9 @@ const faults: readonly (readonly [string, (crd: Loose) => unknown, RegExp])[] = 
   ],
 ];
 for (const [name, spoil, message] of faults) {
-  test(`only an upgraded cluster accepts a CRD with ${name}`, async (t) => {
+  test(`a CRD with ${name} is rejected`, async () => {
     const crd = cronTabs({ plural: 'others', kind: 'Other' });
     spoil(crd);
-    await assertRejectedUnlessLenient(t, `${crds}?dryRun=All`, crd, message);
+    await assertRejected(`${crds}?dryRun=All`, crd, message);
   });
 }

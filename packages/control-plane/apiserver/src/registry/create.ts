@@ -23,14 +23,13 @@ import { type ExtraTxnOps, noExtraTxnOps } from '../storage/object-store.js';
 import { type Storable, StoredObject, storable } from '../storage/stored-object.js';
 import { admissionRequest } from './admission-request.js';
 import { storedObjectResponse, unstoredObjectResponse } from './answers.js';
-import { checkDateTimes } from './date-times.js';
+import { checkStrictly } from './check-strictly.js';
 import { turnIfLarge } from './large-writes.js';
 import { mutateObject } from './mutate.js';
 import { writeOptionsObject } from './options-object.js';
 import { dropDuplicateOwners } from './owner-references.js';
 import { setOwners, trackCreatedFields } from './ownership.js';
 import { checkPortableCreate } from './portable-requests.js';
-import { pruneLeniently } from './prune-leniently.js';
 import { type RegistryContext, resourceOf } from './registry-context.js';
 import { writeWithinLimit } from './size-limit.js';
 import { warnOfObject } from './warn.js';
@@ -54,7 +53,7 @@ export async function createObject(
     throw statusErrors.forbidden(resourceOf(definition), draft.metadata?.name ?? '', why);
   }
 
-  await checkPortableCreate(context, definition, request, draft);
+  checkPortableCreate(definition, request, draft);
   dropDuplicateOwners(draft, request.notes, 'request');
   applyDefaults(definition, draft);
   if (owned !== undefined) setOwners(draft, owned.managedFields);
@@ -76,7 +75,6 @@ export async function createObject(
   if (request.name !== undefined) matchBodyToUrl(draft, definition, request);
 
   applyDefaults(definition, draft);
-  if (definition.schema !== undefined) await pruneLeniently(context, definition, request, draft);
   const uid = request.notes?.uidFor?.(draft) ?? randomUuid(context.random);
   draft.metadata = { ...draft.metadata, uid, creationTimestamp: timeText(context.clock.wallMs()) };
   return insert(context, definition, { isApply: owned !== undefined, ...request }, draft, admitted);
@@ -124,7 +122,7 @@ async function insert(
     // reserved until the write.
     const companion = (await hook?.create(draft)) ?? noExtraTxnOps;
     checkCreate(definition, draft);
-    if (definition.schema !== undefined) await checkDateTimes(context, definition, request, draft);
+    checkStrictly(context, definition, draft);
     warnOfObject(definition, request, draft);
     await context.admission.validate({
       ...admitted,

@@ -33,7 +33,7 @@ export function patchObject(context: RegistryContext, definition: Definition, re
 
 async function patchExisting(context: RegistryContext, definition: Definition, request: PatchRequest): Promise<ObjectResponse> {
   const type = patchType(request.contentType, definition);
-  if (type === patchTypes.strategic) await checkPortablePatch(context, request);
+  if (type === patchTypes.strategic) checkPortablePatch(request);
   const { options } = request;
   const written = await writeLoop(context, definition, request, options.dryRun, async (old) => {
     const draft = patchAndDecode(definition, type, old, request);

@@ -1,4 +1,4 @@
-import type { Definition, GroupResource } from '@flotilla/api';
+import type { AddressRules, Definition, GroupResource } from '@flotilla/api';
 import type { Clock, Logger, Random, TimeSlices } from '@flotilla/base';
 import type { AdmissionChain } from '../admission/admission.js';
 import type { Catalogue } from '../catalogue/catalogue.js';
@@ -17,6 +17,7 @@ export interface RegistryContext {
   readonly caches: Caches;
   readonly readers: CachedReaders;
   readonly admission: AdmissionChain;
+  readonly addressRules?: AddressRules | undefined;
   /**
    * Hooks that add operations, such as a cluster IP allocation, to a write's transaction. Keyed by the
    * resource's storage path.

@@ -13,8 +13,8 @@ import { decodeBody, matchBodyToUrl } from '../field-validation/decode-body.js';
 import type { NamedTarget, ObjectResponse, UpdateRequest, WriteOptions } from '../requests/registry.js';
 import { admissionRequest } from './admission-request.js';
 import { objectResponse } from './answers.js';
+import { checkStrictly } from './check-strictly.js';
 import { createObject } from './create.js';
-import { checkDateTimes } from './date-times.js';
 import { isReadyForRemoval } from './deletion.js';
 import { isMissing } from './is-missing.js';
 import { turnIfLarge } from './large-writes.js';
@@ -22,7 +22,6 @@ import { mutateObject } from './mutate.js';
 import { writeOptionsObject } from './options-object.js';
 import { dropDuplicateOwners } from './owner-references.js';
 import { isNoOpUpdate, type Owners, trackChangedFields } from './ownership.js';
-import { pruneLeniently } from './prune-leniently.js';
 import { type RegistryContext, resourceOf } from './registry-context.js';
 import { updateStrategy } from './update-strategy.js';
 import { warnOfObject } from './warn.js';
@@ -103,13 +102,14 @@ export async function updateStep(
 
   checkVersion(definition, draft, old);
   applyDefaults(definition, draft);
-  if (definition.schema !== undefined) await pruneLeniently(context, definition, request, draft);
   strategy.prepare(definition, draft, old, timeText(context.clock.wallMs()));
   const companion =
     request.subresource === undefined ? await context.hooks.get(definition.storagePath)?.update(draft, old) : undefined;
 
   strategy.check(definition, draft, old);
-  if (definition.schema !== undefined) await checkDateTimes(context, definition, request, draft, old);
+  // The status of a CRD has no strict rules, and its schemas may be large.
+  const isCrdStatus = request.subresource === 'status' && definition.group === 'apiextensions.k8s.io';
+  if (!isCrdStatus) checkStrictly(context, definition, draft, old);
   if (request.subresource === undefined) warnOfObject(definition, request, draft, old);
   if (request.subresource === 'status') for (const text of definition.statusWarnings?.(draft) ?? []) request.notes?.warn(text);
   if (request.admitted !== true) await context.admission.validate(admitted);

@@ -1,20 +1,11 @@
-import type { Logger } from '@flotilla/base';
 import type { Attributes, Authorizer } from '../auth/authorizers/authorizer.js';
 import { notAllowedError } from '../auth/forbidden.js';
 import type { Exchange } from '../http/exchange.js';
-import { execWithGet, keepsLegacy, legacyAnnotation, legacyWarning } from '../legacy-behaviors.js';
-import type { Registry } from '../requests/registry.js';
 
 export interface SessionOptions {
   readonly authorizer: Authorizer;
-  readonly registry: Registry;
-  /**
-   * Whether exec, attach and port-forward require the `create` verb (feature gate
-   * AuthorizePodWebsocketUpgradeCreatePermission). If undefined, they do unless the cluster keeps the
-   * `exec-with-get` legacy behavior.
-   */
-  readonly sessionsNeedCreate: boolean | undefined;
-  readonly log: Logger;
+  /** The feature gate AuthorizePodWebsocketUpgradeCreatePermission. */
+  readonly sessionsNeedCreate: boolean;
 }
 
 const sessionSubresources: ReadonlySet<string> = new Set(['exec', 'attach', 'portforward']);
@@ -39,18 +30,11 @@ export async function authorizeCreate(exchange: Exchange, authorizer: Authorizer
  * @throws StatusError Forbidden
  */
 export async function authorizeSession(exchange: Exchange, options: SessionOptions): Promise<void> {
-  const { info, user } = exchange;
-  if (info.verb === 'create' || !sessionSubresources.has(info.subresource) || options.sessionsNeedCreate === false) return;
+  const { info } = exchange;
+  if (info.verb === 'create' || !sessionSubresources.has(info.subresource) || !options.sessionsNeedCreate) return;
   const attributes = asCreate(exchange);
   const decision = await options.authorizer.authorize(attributes);
   if (decision.verdict === 'allow') return;
-  if (options.sessionsNeedCreate === true || !(await keepsLegacy(options.registry, execWithGet))) {
-    exchange.audit?.decided(decision);
-    throw notAllowedError(attributes, decision);
-  }
-  // Few WebSocket clients show warnings, so also record the use of this legacy behavior in the server log and the audit log.
-  const warning = legacyWarning(execWithGet);
-  exchange.warn(warning);
-  exchange.annotate(legacyAnnotation(execWithGet), 'true');
-  options.log.warn({ user: user.username, path: info.path }, warning);
+  exchange.audit?.decided(decision);
+  throw notAllowedError(attributes, decision);
 }

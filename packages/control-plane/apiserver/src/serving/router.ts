@@ -9,6 +9,7 @@ import type { Exchange, SubresourceHandler } from '../http/exchange.js';
 import type { RequestMetrics } from '../metrics/request-metrics.js';
 import { admitConnection } from '../request-options/connect-options.js';
 import { writeOptions } from '../request-options/write-options.js';
+import type { Registry } from '../requests/registry.js';
 import type { RequestInfo } from '../requests/request-info.js';
 import type { WatchStreams } from '../watch/watch-stream.js';
 import { authorizeSession, type SessionOptions } from './additional-authorization.js';
@@ -17,6 +18,7 @@ import { runVerb } from './verbs.js';
 
 export interface RouterOptions extends SessionOptions {
   readonly catalogue: Catalogue;
+  readonly registry: Registry;
   readonly reviews: readonly Review[];
   readonly authenticateToken: ReviewContext['authenticateToken'];
   /** Handlers of the core group's subresources, keyed by `resource/subresource`, such as `pods/log`. */

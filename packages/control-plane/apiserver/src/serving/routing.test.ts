@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { eventually } from '@flotilla/testing';
 import { createFixture, type Identity } from '../testing/access/fixture.js';
 import { TestServer } from '../testing/api-servers.js';
 import { patchOf, WebhookServer } from '../testing/webhook-server.js';
@@ -69,34 +68,19 @@ test('a PUT or apply that creates its object needs the verb create', async () =>
   assert.equal((await send('owner', 'PUT', `${one}/endpoints/new`, endpoints('new'))).code, 201);
 });
 
-function annotate(value: string | null, to = server) {
-  return to.call('/api/v1/namespaces/kube-system', {
-    method: 'PATCH',
-    body: { metadata: { annotations: { 'legacy.flotilla.local/exec-with-get': value } } },
-    headers: { 'content-type': 'application/merge-patch+json' },
-  });
-}
-
-test('exec, attach and port-forward require the create verb, unless the legacy behavior exec-with-get is enabled', async () => {
+test('exec, attach and port-forward require the create verb', async () => {
   // The pod is absent, so 404 means that the request was authorized.
   const open = (user: string, subresource = 'exec') => send(user, 'GET', `${one}/pods/absent/${subresource}`);
   for (const subresource of ['exec', 'attach', 'portforward']) {
     assert.match((await open('getter', subresource)).json.message, new RegExp(`cannot create resource "pods/${subresource}"`));
     assert.equal((await open('owner', subresource)).code, 404);
   }
-  await annotate('true');
-  await eventually(async () => assert.equal((await open('getter')).code, 404));
-  assert.match(String((await open('getter')).headers['warning']), /keeps a behavior of an earlier release/);
-  assert.equal((await open('owner')).headers['warning'], undefined);
-  await annotate(null);
-  await eventually(async () => assert.equal((await open('getter')).code, 403));
 });
 
 for (const enabled of [true, false]) {
-  test(`AuthorizePodWebsocketUpgradeCreatePermission=${enabled} overrides the annotation that enables the legacy behavior exec-with-get`, async (t) => {
+  test(`AuthorizePodWebsocketUpgradeCreatePermission=${enabled} decides whether exec needs the create verb`, async (t) => {
     const gated = await TestServer.start(`--feature-gates=AuthorizePodWebsocketUpgradeCreatePermission=${enabled}`);
     t.after(() => gated.close());
-    await annotate(enabled ? 'true' : null, gated);
     await createFixture((path, request) => gated.call(path, request), identities.slice(-1));
     const { code } = await gated.call(`${one}/pods/absent/exec`, { headers: { 'impersonate-user': 'getter' } });
     assert.equal(code, enabled ? 403 : 404);

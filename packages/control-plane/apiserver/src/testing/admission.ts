@@ -5,7 +5,6 @@ import { AdmissionChain, type AdmissionPlugin, type AdmissionReads } from '../ad
 import { type Authorizer, noOpinion, noRules } from '../auth/authorizers/authorizer.js';
 import { LiveCatalogue } from '../catalogue/catalogue.js';
 import { servedDefinitions } from '../crd/served-definitions.js';
-import { type LegacyBehavior, legacyAnnotation } from '../legacy-behaviors.js';
 import type { UserInfo } from '../requests/user-info.js';
 import type { Loose } from './registries.js';
 
@@ -27,12 +26,6 @@ export function readsOf(objects: Readonly<Record<string, readonly Loose[]>> = {}
     synchronize: async () => {},
     replace: () => Promise.reject(new Error('these objects are read-only')),
   };
-}
-
-/** The Namespace kube-system of a cluster that keeps these behaviors. */
-export function systemNamespace(...kept: readonly LegacyBehavior[]): Loose {
-  const annotations = Object.fromEntries(kept.map((behavior) => [legacyAnnotation(behavior), 'true']));
-  return { metadata: { name: 'kube-system', annotations } };
 }
 
 /** Allows exactly the given requests, each written as `VERB RESOURCE[.GROUP][/SUBRESOURCE] [NAME] [in NAMESPACE]`. */

@@ -121,11 +121,9 @@ test('decodes a YAML response', async (t) => {
   assert.deepEqual(await call({ url: `${origin}/yaml` }), { allowed: true });
 });
 
-test('only an upgraded cluster accepts a certificate that names its host just in the common name', async (t) => {
+test('rejects a certificate that names its host just in the common name', async (t) => {
   const { call, port } = await open(t, undefined, address, []);
   const target = { service: { namespace: 'default', name: 'hook', port } };
   const spec = { type: 'ExternalName', externalName: address };
-  // The cache returns this object both as the Service and as kube-system.
-  assert.ok(await call(target, { spec, metadata: { annotations: { 'legacy.flotilla.local/lenient-webhooks': 'true' } } }));
   await assert.rejects(call(target, { spec }), /relies on legacy Common Name/);
 });

@@ -5,7 +5,6 @@ import { type Clock, errorMessage, networkErrorText, pick, type Random, retry } 
 import type { HttpClient } from '@flotilla/http/dial';
 import type { Tracer } from '@flotilla/tracing';
 import { parseYaml } from '@flotilla/yaml';
-import { keepsLegacy, lenientWebhooks } from '../legacy-behaviors.js';
 import { webhookClientsMax, webhookResponseBytesMax } from '../limits.js';
 import type { CachedReader } from '../requests/registry.js';
 import type { Egress } from './egress.js';
@@ -91,8 +90,7 @@ export class WebhookClient {
       const address = target.service === undefined ? undefined : await this.#resolve(target.service, reads);
       dialled = address ?? dialled;
       const { keyPair, authorization } = target.credentialFor?.(url) ?? {};
-      const isLenient = await keepsLegacy(reads, lenientWebhooks);
-      const answer = await post(this.#agent(target, url.hostname, keyPair, isLenient), url, {
+      const answer = await post(this.#agent(target, url.hostname, keyPair), url, {
         origin: address === undefined ? url.origin : `https://${address}`,
         headers: {
           'content-type': 'application/json',
@@ -108,7 +106,7 @@ export class WebhookClient {
 
       const code = answer.statusCode;
       const text = await textOf(answer.body, answerBytesMax);
-      if (code < 200 || code > (isLenient ? 299 : 206))
+      if (code < 200 || code > 206)
         throw new HttpStatusError(failureMessage(text) ?? statusText(code, text), code, answer.headers);
       return parsed(text, String(answer.headers['content-type']));
     };
@@ -157,13 +155,8 @@ export class WebhookClient {
     return pick(this.#random, found);
   }
 
-  #agent(
-    { service, caBundle = '' }: WebhookTarget,
-    servername: string,
-    keyPair: Credential['keyPair'],
-    isLenient: boolean,
-  ): HttpClient {
-    const key = `${service === undefined ? 'url' : 'service'} ${servername} ${caBundle} ${keyPair?.cert} ${isLenient}`;
+  #agent({ service, caBundle = '' }: WebhookTarget, servername: string, keyPair: Credential['keyPair']): HttpClient {
+    const key = `${service === undefined ? 'url' : 'service'} ${servername} ${caBundle} ${keyPair?.cert}`;
     let agent = this.#agents.get(key);
     if (agent === undefined) {
       // If the cache is full, evict the oldest HTTP agent. It is the most likely to be unused, because CA
@@ -177,8 +170,8 @@ export class WebhookClient {
       const isAddress = isIP(servername) !== 0 || servername.startsWith('[');
       // A Service's endpoints are in the cluster, so no proxy applies to them.
       const router = service === undefined ? this.#egress?.router : undefined;
-      const identity = isLenient ? {} : { checkServerIdentity: checkAltNames };
-      agent = webhookHttpClient({ ...(isAddress ? {} : { servername }), ...ca, ...keyPair, ...identity }, router);
+      const tls = { ...(isAddress ? {} : { servername }), ...ca, ...keyPair, checkServerIdentity: checkAltNames };
+      agent = webhookHttpClient(tls, router);
       this.#agents.set(key, agent);
     }
     return agent;

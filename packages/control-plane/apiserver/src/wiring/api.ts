@@ -1,4 +1,5 @@
 import { setMaxListeners } from 'node:events';
+import { type AddressRules, rejectsLoopbackEndpoints } from '@flotilla/api';
 import { defined, type Logger } from '@flotilla/base';
 import { ConfigError, reloadingTls, warnIgnored } from '@flotilla/process';
 import type { AdmissionPlugin } from '../admission/admission.js';
@@ -41,8 +42,6 @@ export function createApi(inputs: Inputs) {
   const advertiseAddress = advertisedAddress(flags.advertiseAddress, flags.bindAddress);
   const plugins = pluginsOf({
     ...flags,
-    advertiseAddress,
-    strictAddresses: context.featureGates?.get('StrictIPCIDRValidation'),
     admissionConfig,
     webhooks,
     admissionMetrics: counted,
@@ -52,7 +51,11 @@ export function createApi(inputs: Inputs) {
     log,
   });
   warnIgnored(log, unusedAdmissionConfig(admissionConfig, plugins));
-  const registry = registryOf(inputs, { catalogue, plugins, admissionMetrics: counted });
+  const addressRules = {
+    allowsAmbiguousIps: context.featureGates?.get('StrictIPCIDRValidation') === false,
+    rejectsLoopbackEndpoints: rejectsLoopbackEndpoints(advertiseAddress),
+  };
+  const registry = registryOf(inputs, { catalogue, plugins, addressRules, admissionMetrics: counted });
 
   // Background work stops later than the shutdown signal aborts, so that requests in flight can finish.
   const work = new AbortController();
@@ -106,7 +109,12 @@ function pluginsOf(options: PluginOptions): readonly AdmissionPlugin[] {
 
 function registryOf(
   { flags, context, store, staleValues, late }: Inputs,
-  parts: { catalogue: Catalogue; plugins: readonly AdmissionPlugin[]; admissionMetrics: AdmissionMetrics },
+  parts: {
+    catalogue: Catalogue;
+    plugins: readonly AdmissionPlugin[];
+    addressRules: AddressRules;
+    admissionMetrics: AdmissionMetrics;
+  },
 ): Registry {
   const { clock, random, log } = context;
   const servers = () => liveApiServers(store, flags.etcdPrefix);

@@ -9,7 +9,7 @@ import { define, scaleOf, statusOf } from '../kinds/define.js';
 import type { Draft, KubernetesObject } from '../objects.js';
 import { applySchemaDefaults, dropForbiddenNulls } from '../structural/apply-schema-defaults.js';
 import { checkListTypes } from '../structural/check-list-types.js';
-import { strictValueErrors } from '../structural/strict-values.js';
+import { hostnameErrors, strictValueErrors } from '../structural/strict-values.js';
 import type { StructuralSchema } from '../structural/structural-schema.js';
 import { propertySchema } from '../structural/structural-schema.js';
 import { validateEmbedded } from '../structural/validate-embedded.js';
@@ -102,6 +102,7 @@ export function customDefinition(
     validateStrictly: (object) => [
       ...(rules.uncompiled?.(object) ?? []),
       ...strictValueErrors(schema, object),
+      ...hostnameErrors(schema, object),
       ...checkSelector(object, scale?.labelSelectorPath),
     ],
     ...checks,

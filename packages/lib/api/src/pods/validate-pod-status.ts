@@ -1,5 +1,5 @@
 import { isIpv4 } from '@flotilla/base';
-import { duplicate, type FieldError, invalid } from '../errors/field-error.js';
+import { duplicate, type FieldError, forbidden, invalid } from '../errors/field-error.js';
 import { goForm } from '../errors/go-form.js';
 import type { ContainerExtendedResourceRequest, Pod, PodCondition, PodIP, PodSpec, PodStatus } from '../generated/types.js';
 import type { Draft } from '../objects.js';
@@ -97,6 +97,7 @@ function mappedOnce(): Rule<Draft<ContainerExtendedResourceRequest>> {
   };
 }
 
+const nominationOfBoundPod = forbidden('status.nominatedNodeName', 'may not be set on pods that are already bound to a node');
 const validateAnnotations = validator<Pod>(frozenAnnotations, podAnnotations);
 const validateHealth = validator<Pod>(resourceHealth);
 
@@ -111,6 +112,7 @@ export function validatePodStatusUpdate(pod: Draft<Pod>, old: Pod): FieldError[]
     ...validateAnnotations(pod, old),
     ...conditions(status.conditions, 'status.conditions'),
     ...(isNewlyNominated ? objectName(status.nominatedNodeName, 'status.nominatedNodeName') : []),
+    ...(isNewlyNominated && isSet(old.spec.nodeName) ? [nominationOfBoundPod] : []),
     ...observedGeneration(status.observedGeneration, 'status.observedGeneration'),
     ...immutable('status.qosClass', status.qosClass, before.qosClass),
     ...validateTerminatedStates(status, before, old.spec),

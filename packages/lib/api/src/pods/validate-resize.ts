@@ -63,16 +63,13 @@ function sameLineUp(list: string): Rule<Containers> {
   );
 }
 
-/**
- * As in Kubernetes, a container that uses resource claims cannot be resized. Resources added to a container that had
- * no requests (or no limits) are checked in admission instead, because upgraded clusters allow adding any resource there.
- */
+/** As in Kubernetes, a container that uses resource claims cannot be resized. */
 function isMoreThanResize(container: Draft<Container> = {}, old: Draft<Container> = {}): boolean {
   const { resources = {}, ...settings } = container;
   const { resources: oldResources = {}, ...oldSettings } = old;
   if (isSet(oldResources.claims) || !equalIgnoringEmptyLists(settings, oldSettings)) return true;
 
-  return amountLists.some((list) => isSet(oldResources[list]) && !hasSameFixedAmounts(resources[list], oldResources[list]));
+  return amountLists.some((list) => !hasSameFixedAmounts(resources[list], oldResources[list]));
 }
 
 /** An init container that is no sidecar runs once, so a resize cannot restart it. */

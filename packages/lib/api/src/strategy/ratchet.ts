@@ -39,27 +39,21 @@ export function ratchetedErrors(
     ...(definition.validateStored?.(stored) ?? definition.validate?.(stored, defaulted) ?? []),
   ]);
   const keepsSpec = equalJson(Reflect.get(draft, 'spec'), Reflect.get(stored, 'spec'));
-  return without(errors, keepsSpec ? known : known.filter(({ field }) => !blockingFields.test(field)));
-}
-
-/** Returns the errors of `Definition.validateStrictly` that a write introduces. */
-export function strictErrors(
-  definition: Definition,
-  draft: Draft<KubernetesObject>,
-  old?: KubernetesObject,
-): readonly FieldError[] {
-  const errorsOf = (object: Draft<KubernetesObject>) => firstErrors(() => definition.validateStrictly?.(object) ?? []);
-  const errors = errorsOf(draft);
-  return errors.length === 0 || old === undefined ? errors : without(errors, errorsOf(cloneJson(old)));
+  return withoutKnownErrors(errors, keepsSpec ? known : known.filter(({ field }) => !blockingFields.test(field)));
 }
 
 /**
  * Removes the stored object's `known` errors from `errors`. Each removes only one match, because errors
  * without a list index or value can look identical.
  */
-function without(errors: readonly FieldError[], known: readonly FieldError[]): readonly FieldError[] {
-  // A webhook or an Ingress rule keeps its errors when it moves in its list.
-  const keyOf = ({ field, message }: FieldError) => `${field.replace(/^(webhooks|spec\.rules)\[\d+\]/, '$1')}: ${message}`;
+export function withoutKnownErrors(errors: readonly FieldError[], known: readonly FieldError[]): readonly FieldError[] {
+  // A webhook, an Ingress rule or an init container's resize policy keeps its errors when it moves in its list.
+  const keyOf = ({ field, message }: FieldError) => {
+    const unindexed = field
+      .replace(/^(webhooks|spec\.rules)\[\d+\]/, '$1')
+      .replace(/\[\d+\]\.resizePolicy\[\d+\]/, '.resizePolicy');
+    return `${unindexed}: ${message}`;
+  };
   const counts = new Map<string, number>();
   for (const key of known.map(keyOf)) counts.set(key, (counts.get(key) ?? 0) + 1);
   return errors.filter((error) => {

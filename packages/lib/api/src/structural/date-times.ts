@@ -7,8 +7,8 @@ import { valueFinder } from './value-finder.js';
 const rfc3339 = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:\d\d)$/i;
 
 /**
- * Reports `date-time` values that lack the seconds, the `T` or the time zone of RFC 3339. This is
- * separate from `validateValue` because upgraded clusters may still allow them.
+ * Reports `date-time` values that lack the seconds, the `T` or the time zone of RFC 3339. A Go client cannot
+ * decode a list in which one object has such a value.
  * @param old the stored object; the values that it already has are tolerated
  */
 export function looseDateTimeErrors(schema: StructuralSchema, object: object, old?: object): FieldError[] {

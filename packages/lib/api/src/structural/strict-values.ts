@@ -1,8 +1,7 @@
-// Checks of custom resources that upgraded clusters may skip, and that are therefore not part of `validateValue`.
+// Checks of custom resources that stored objects may fail, and that are therefore not part of `validateValue`.
 import { type FieldError, invalid, typeInvalid } from '../errors/field-error.js';
-import { isRecord } from '../json.js';
 import { goQuoted } from '../values/go-quoted.js';
-import { childPath, propertySchema, type StructuralSchema } from './structural-schema.js';
+import type { StructuralSchema } from './structural-schema.js';
 import { valueFinder } from './value-finder.js';
 
 const findFormatted = valueFinder(({ type, format }) => format === 'mac' || (type === 'number' && format === 'float'));
@@ -24,24 +23,9 @@ const findHostnames = valueFinder(({ format }) => format === 'hostname');
  * Reports the hostnames that Kubernetes rejects although they resolve: a single label with a hyphen after its second character,
  * and a last label that is not a word.
  */
-export function nonportableValueErrors(root: StructuralSchema, object: object): FieldError[] {
+export function hostnameErrors(root: StructuralSchema, object: object): FieldError[] {
   return findHostnames(root, object).flatMap(({ path, value }) => {
     if (typeof value !== 'string' || (value.includes('.') ? /\.\p{L}{2,63}$/u.test(value) : !/^..+-/u.test(value))) return [];
     return [typeInvalid(path, value, `${path} in body must be of type hostname: ${goQuoted(value)}`)];
-  });
-}
-
-const findClosed = valueFinder(({ additionalProperties }) => additionalProperties === false);
-
-/**
- * Removes the fields that `additionalProperties: false` forbids, which validation would reject.
- * @returns their paths
- */
-export function dropForbiddenFields(root: StructuralSchema, object: object): readonly string[] {
-  return findClosed(root, object).flatMap(({ path, value, schema }) => {
-    if (!isRecord(value)) return [];
-    const names = Object.keys(value).filter((name) => propertySchema(schema, name) === undefined);
-    for (const name of names) delete value[name];
-    return names.map((name) => childPath(path, name));
   });
 }

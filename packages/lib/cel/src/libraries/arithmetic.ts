@@ -1,6 +1,6 @@
 import { concatenate } from '../collections.js';
 import { traversalCost } from '../cost.js';
-import { type CostFunction, type Overload, overload, stricter } from '../overload.js';
+import { type CostFunction, type Overload, overload } from '../overload.js';
 import { checkedDuration, checkedTimestamp } from '../time.js';
 import { type CelDuration, CelError, type CelList, type CelTimestamp, CelUint, sizeOf } from '../values.js';
 
@@ -51,10 +51,10 @@ export const arithmetic: readonly Overload[] = [
   overload('_/_(int, int): int', (a: bigint, b: bigint) => checkedInt(a / divisor(b, 'division'))),
   overload('_/_(uint, uint): uint', (a: CelUint, b: CelUint) => checkedUint(a.value / divisor(b.value, 'division'))),
   overload('_/_(double, double): double', (a: number, b: number) => a / b),
-  stricter(
-    overload('_%_(int, int): int', (a: bigint, b: bigint) => a % divisor(b, 'modulus')),
-    (_, a: bigint, b: bigint) => (a === int64Min && b === -1n ? new CelError('integer overflow') : undefined),
-  ),
+  overload('_%_(int, int): int', (a: bigint, b: bigint) => {
+    if (a === int64Min && b === -1n) throw new CelError('integer overflow');
+    return a % divisor(b, 'modulus');
+  }),
   overload('_%_(uint, uint): uint', (a: CelUint, b: CelUint) => checkedUint(a.value % divisor(b.value, 'modulus'))),
   overload('-_(int): int', (a: bigint) => checkedInt(-a)),
   overload('-_(double): double', (a: number) => -a),

@@ -1,6 +1,6 @@
 import { traversalCost } from '../cost.js';
 import { objectAsMap } from '../json-values.js';
-import { type CostFunction, type Overload, overload, stricter } from '../overload.js';
+import { type CostFunction, type Overload, overload } from '../overload.js';
 import { checkedTimestamp, durationText, floorDivide, parseDuration, parseTimestamp, timestampText } from '../time.js';
 import { runtimeName } from '../types.js';
 import {
@@ -25,26 +25,25 @@ export const conversions: readonly Overload[] = [
   overload('bool(string): bool', parseBool),
   overload('int(int): int', (a: bigint) => a),
   overload('int(uint): int', (a: CelUint) => checkedInt(a.value)),
-  stricter(
-    overload('int(double): int', (a: number) => checkedInt(truncate(a))),
-    (_, a: number) => (a === -(2 ** 63) ? new CelError('integer overflow') : undefined),
-  ),
+  overload('int(double): int', (a: number) => {
+    if (a === -(2 ** 63)) throw new CelError('integer overflow');
+    return checkedInt(truncate(a));
+  }),
   overload('int(string): int', (text: string) => checkedInt(parseInteger(text, /^[+-]?\d+$/, 'int'))),
   overload('int(timestamp): int', (a: CelTimestamp) => floorDivide(a.nanos, 1_000_000_000n)),
   overload('int(duration): int', (a: CelDuration) => a.nanos),
   overload('uint(uint): uint', (a: CelUint) => a),
   overload('uint(int): uint', (a: bigint) => checkedUint(a)),
-  stricter(
-    overload('uint(double): uint', (a: number) => checkedUint(truncate(a))),
-    (_, a: number) => (a < 0 ? new CelError('unsigned integer overflow') : undefined),
-  ),
+  overload('uint(double): uint', (a: number) => {
+    const whole = truncate(a);
+    if (a < 0) throw new CelError('unsigned integer overflow');
+    return checkedUint(whole);
+  }),
   overload('uint(string): uint', (text: string) => checkedUint(parseInteger(text, /^\d+$/, 'uint'))),
   overload('double(double): double', (a: number) => a),
   overload('double(int): double', (a: bigint) => Number(a)),
   overload('double(uint): double', (a: CelUint) => Number(a.value)),
-  stricter(overload('double(string): double', parseDouble), (result: number, text: string) =>
-    !Number.isFinite(result) && /\d/.test(text) ? new CelError("type conversion error from 'string' to 'double'") : undefined,
-  ),
+  overload('double(string): double', parseDouble),
   overload('string(string): string', (a: string) => a),
   overload('string(bool): string', (a: boolean) => String(a)),
   overload('string(int): string', (a: bigint) => String(a)),
@@ -56,9 +55,7 @@ export const conversions: readonly Overload[] = [
   overload('bytes(bytes): bytes', (a: Uint8Array) => a),
   overload('bytes(string): bytes', (a: string) => Buffer.from(a), traversed),
   overload('timestamp(timestamp): timestamp', (a: CelTimestamp) => a),
-  stricter(overload('timestamp(string): timestamp', parseTimestamp), (_, text: string) =>
-    text.includes('T24') ? new CelError("type conversion error from 'string' to 'google.protobuf.Timestamp'") : undefined,
-  ),
+  overload('timestamp(string): timestamp', parseTimestamp),
   overload('timestamp(int): timestamp', (seconds: bigint) => checkedTimestamp(seconds * 1_000_000_000n)),
   // cel-go also declares `duration(int)`, which always fails at run time.
   overload('duration(duration): duration', (a: CelDuration) => a),
@@ -92,7 +89,7 @@ function parseInteger(text: string, pattern: RegExp, type: string): bigint {
 function parseDouble(text: string): number {
   if (/^nan$/i.test(text)) return Number.NaN;
   if (/^[+-]?inf(inity)?$/i.test(text)) return text.startsWith('-') ? -Infinity : Infinity;
-  if (/^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(text)) return Number(text);
+  if (/^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(text) && Number.isFinite(Number(text))) return Number(text);
   throw new CelError("type conversion error from 'string' to 'double'");
 }
 

@@ -8,11 +8,11 @@ import {
 } from '@flotilla/api';
 import { ValueList } from '../collections.js';
 import { matchCost } from '../cost.js';
-import { type Overload, overload, qualifiedOverload, stricter } from '../overload.js';
+import { type Overload, overload, qualifiedOverload } from '../overload.js';
 import { parseRfc3339 } from '../time.js';
 import { CelOpaque, CelOptional, sizeOf, type Value } from '../values.js';
 import { libraryTypes } from './opaque-types.js';
-import { hostProblem, parseUrl } from './urls.js';
+import { parseUrl } from './urls.js';
 
 class CelFormat extends CelOpaque {
   readonly type = libraryTypes.format;
@@ -47,7 +47,7 @@ const named: readonly CelFormat[] = [
   new CelFormat('labelValue', 40, labelValueProblems),
   new CelFormat('uri', urlRegexSize, uriProblems),
   pattern('uuid', /^[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}$/i, 'does not match the UUID format'),
-  pattern('byte', /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/, 'invalid base64'),
+  pattern('byte', /^(?!$)(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/, 'invalid base64'),
   new CelFormat('date', dateRegexSize, (text) => (isTime(`${text}T00:00:00Z`) ? [] : ['invalid date'])),
   new CelFormat('datetime', dateRegexSize, (text) => (isTime(text.toUpperCase()) ? [] : ['invalid datetime'])),
 ];
@@ -63,24 +63,12 @@ export const formats: readonly Overload[] = [
   qualifiedOverload('format', `named(string): optional_type(${f})`, (name: string) => {
     return new CelOptional(named.find((format) => format.name === name));
   }),
-  stricter(
-    overload(`${f}.validate(string): optional_type(list(string))`, validate, validateCost),
-    ({ value }: CelOptional, { name }: CelFormat, text: string) => {
-      const problem = value === undefined ? strictProblem(name, text) : undefined;
-      return problem === undefined ? undefined : new CelOptional(new ValueList([problem]));
-    },
-  ),
+  overload(`${f}.validate(string): optional_type(list(string))`, validate, validateCost),
 ];
 
 function validate(format: CelFormat, text: string): CelOptional {
   const problems = format.problems(text);
   return problems.length === 0 ? CelOptional.none : new CelOptional(new ValueList(problems));
-}
-
-function strictProblem(format: string, text: string): string | undefined {
-  if (format === 'byte' && text === '') return 'invalid base64';
-  if (format === 'datetime' && /t24/i.test(text)) return 'invalid datetime';
-  return format === 'uri' ? hostProblem(text) : undefined;
 }
 
 function validateCost([format = null, text = null]: readonly Value[]): number {
@@ -105,7 +93,7 @@ function uriProblems(text: string): readonly string[] {
 function isTime(text: string): boolean {
   try {
     parseRfc3339(text);
-    return /T\d\d:/.test(text);
+    return /T(?!24)\d\d:/.test(text);
   } catch {
     // parseTimestamp throws if the text is not a valid timestamp.
     return false;

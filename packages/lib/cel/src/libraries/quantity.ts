@@ -1,7 +1,7 @@
 import { parseLargeQuantity, parseQuantity, type Quantity } from '@flotilla/api';
 import { ascending } from '@flotilla/base';
 import { traversalCost } from '../cost.js';
-import { type Overload, overload, stricter } from '../overload.js';
+import { type Overload, overload } from '../overload.js';
 import { CelError, CelOpaque, sizeOf, type Value } from '../values.js';
 import { libraryTypes } from './opaque-types.js';
 
@@ -39,16 +39,11 @@ export const quantities: readonly Overload[] = [
   overload(`${q}.isLessThan(${q}): bool`, (a: CelQuantity, b: CelQuantity) => a.nano < b.nano),
   overload(`${q}.compareTo(${q}): int`, (a: CelQuantity, b: CelQuantity) => BigInt(ascending(a.nano, b.nano))),
   overload(`${q}.asApproximateFloat(): double`, ({ nano }: CelQuantity) => Number(`${nano}e-9`)),
-  stricter(overload(`${q}.isInteger(): bool`, isInteger), (result: boolean, { isWhole }: CelQuantity) =>
-    result && !isWhole ? false : undefined,
-  ),
-  stricter(
-    overload(`${q}.asInteger(): int`, (amount: CelQuantity) => {
-      if (!isInteger(amount)) throw notAnInteger();
-      return amount.nano / nanoUnit;
-    }),
-    (_, { isWhole }: CelQuantity) => (isWhole ? undefined : notAnInteger()),
-  ),
+  overload(`${q}.isInteger(): bool`, isInteger),
+  overload(`${q}.asInteger(): int`, (amount: CelQuantity) => {
+    if (!isInteger(amount)) throw notAnInteger();
+    return amount.nano / nanoUnit;
+  }),
   overload(`${q}.add(${q}): ${q}`, (a: CelQuantity, b: CelQuantity) => sum(a, b.nano, b.isWhole)),
   overload(`${q}.add(int): ${q}`, (a: CelQuantity, b: bigint) => sum(a, b * nanoUnit, true)),
   overload(`${q}.sub(${q}): ${q}`, (a: CelQuantity, b: CelQuantity) => sum(a, -b.nano, b.isWhole)),
@@ -99,6 +94,6 @@ function isQuantity(text: string): boolean {
   }
 }
 
-function isInteger({ nano }: CelQuantity): boolean {
-  return nano % nanoUnit === 0n && nano / nanoUnit <= int64Max && nano / nanoUnit >= -int64Max - 1n;
+function isInteger({ nano, isWhole }: CelQuantity): boolean {
+  return isWhole && nano % nanoUnit === 0n && nano / nanoUnit <= int64Max && nano / nanoUnit >= -int64Max - 1n;
 }

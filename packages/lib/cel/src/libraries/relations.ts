@@ -1,6 +1,6 @@
 import { traversalCost } from '../cost.js';
 import { compareValues, equalValues } from '../equality.js';
-import { type CostFunction, type Overload, overload, stricter } from '../overload.js';
+import { type CostFunction, type Overload, overload } from '../overload.js';
 import { CelError, type CelList, type CelMap, CelOpaque, noSuchOverload, sizeOf, type Value } from '../values.js';
 import { isQuantitySum } from './quantity.js';
 
@@ -12,9 +12,7 @@ const shorterTraversed: CostFunction = ([a = null, b = null]) =>
 
 /** The equality, ordering and `in` operators. */
 export const relations: readonly Overload[] = [
-  stricter(overload('_==_(A, A): bool', equalValues, shorterTraversed), (_result, a: Value, b: Value) =>
-    a !== null && isQuantitySum(b) ? noSuchOverload() : undefined,
-  ),
+  overload('_==_(A, A): bool', equals, shorterTraversed),
   overload('_!=_(A, A): bool', (a: Value, b: Value) => !equalValues(a, b), shorterTraversed),
   ...ordering('_<_', (order) => order < 0),
   ...ordering('_<=_', (order) => order <= 0),
@@ -40,4 +38,10 @@ function ordering(name: string, holds: (order: number) => boolean): readonly Ove
     return holds(order);
   };
   return pairs.map(([a, b]) => overload(`${name}(${a}, ${b}): bool`, run, a === 'string' ? shorterTraversed : undefined));
+}
+
+/** As in Kubernetes, the result of a quantity's `add` or `sub` cannot be the right operand. */
+function equals(a: Value, b: Value): boolean {
+  if (a !== null && isQuantitySum(b)) throw noSuchOverload();
+  return equalValues(a, b);
 }

@@ -1,7 +1,7 @@
 import { goQuoted } from '@flotilla/api';
 import { compareText } from '@flotilla/base';
 import { traversalCost } from '../cost.js';
-import { type CostFunction, type Overload, overload, stricter } from '../overload.js';
+import { type CostFunction, type Overload, overload } from '../overload.js';
 import { CelError, CelOpaque, sizeOf } from '../values.js';
 import { libraryTypes } from './opaque-types.js';
 
@@ -26,26 +26,17 @@ const s = 'kubernetes.Semver';
 
 /** The semantic version library, with the ordering of semver.org. */
 export const semver: readonly Overload[] = [
-  stricter(
-    overload(`semver(string): ${s}`, (text: string) => parseSemver(text), parsing),
-    rangeError,
+  overload(`semver(string): ${s}`, parseSemver, parsing),
+  overload(
+    `semver(string, bool): ${s}`,
+    (text: string, normalize: boolean) => parseSemver(normalize ? normalized(text) : text),
+    parsing,
   ),
-  stricter(
-    overload(
-      `semver(string, bool): ${s}`,
-      (text: string, normalize: boolean) => parseSemver(normalize ? normalized(text) : text),
-      parsing,
-    ),
-    rangeError,
-  ),
-  stricter(overload('isSemver(string): bool', parses, parsing), falseIfOutOfRange),
-  stricter(
-    overload(
-      'isSemver(string, bool): bool',
-      (text: string, normalize: boolean) => parses(normalize ? normalized(text) : text),
-      parsing,
-    ),
-    falseIfOutOfRange,
+  overload('isSemver(string): bool', parses, parsing),
+  overload(
+    'isSemver(string, bool): bool',
+    (text: string, normalize: boolean) => parses(normalize ? normalized(text) : text),
+    parsing,
   ),
   overload(`${s}.isGreaterThan(${s}): bool`, (a: CelSemver, b: CelSemver) => compare(a, b) > 0),
   overload(`${s}.isLessThan(${s}): bool`, (a: CelSemver, b: CelSemver) => compare(a, b) < 0),
@@ -70,17 +61,11 @@ export function parseSemver(text: string): CelSemver {
     if (part === '') throw new CelError('Build meta data is empty');
     if (!identifier.test(part)) throw new CelError(`Invalid character(s) found in build meta data ${goQuoted(part)}`);
   }
+
+  // Kubernetes keeps a version's numbers, and those of its prerelease, in 64 bits.
+  const large = [...numbers, ...parts.filter((part) => /^\d+$/.test(part))].find((number) => BigInt(number) >= 2n ** 64n);
+  if (large !== undefined) throw new CelError(`strconv.ParseUint: parsing "${large}": value out of range`);
   return new CelSemver(numbers, parts);
-}
-
-/** Kubernetes keeps a version's numbers, and those of its prerelease, in 64 bits. */
-function rangeError({ numbers, prerelease }: CelSemver): CelError | undefined {
-  const large = [...numbers, ...prerelease.filter((part) => /^\d+$/.test(part))].find((number) => BigInt(number) >= 2n ** 64n);
-  return large === undefined ? undefined : new CelError(`strconv.ParseUint: parsing "${large}": value out of range`);
-}
-
-function falseIfOutOfRange(isValid: boolean, text: string, normalize = false): false | undefined {
-  return isValid && rangeError(parseSemver(normalize ? normalized(text) : text)) !== undefined ? false : undefined;
 }
 
 const identifier = /^[0-9A-Za-z-]+$/;

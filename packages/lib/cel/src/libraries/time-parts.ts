@@ -1,5 +1,5 @@
 import { isMiscasedZone, isNonIanaZone } from '@flotilla/api';
-import { type Overload, overload, stricter } from '../overload.js';
+import { type Overload, overload } from '../overload.js';
 import { inZone } from '../time.js';
 import { type CelDuration, CelError, type CelTimestamp } from '../values.js';
 
@@ -26,17 +26,18 @@ const durationParts: Readonly<Record<string, (nanos: bigint) => bigint>> = {
   getMilliseconds: (nanos) => nanos / 1_000_000n,
 };
 
-const isNamed = (zone: string) => !/^(UTC|Local|)$|:/.test(zone);
+/** @throws CelError for a name that `Intl` knows, but Go does not */
+function knownZone(zone: string): string {
+  const isNamed = !/^(UTC|Local|)$|:/.test(zone);
+  if (isNamed && (isNonIanaZone(zone) || isMiscasedZone(zone))) throw new CelError(`unknown time zone ${zone}`);
+  return zone;
+}
 
 /** The timestamp and duration accessors, such as `getHours()` and `getFullYear('Europe/Berlin')`. */
 export const timeParts: readonly Overload[] = [
   ...Object.entries(parts).flatMap(([name, part]) => [
     overload(`timestamp.${name}(): int`, (time: CelTimestamp) => BigInt(part(inZone(time, '')))),
-    stricter(
-      overload(`timestamp.${name}(string): int`, (time: CelTimestamp, zone: string) => BigInt(part(inZone(time, zone)))),
-      (_result, _time, zone: string) =>
-        isNamed(zone) && (isNonIanaZone(zone) || isMiscasedZone(zone)) ? new CelError(`unknown time zone ${zone}`) : undefined,
-    ),
+    overload(`timestamp.${name}(string): int`, (time: CelTimestamp, zone: string) => BigInt(part(inZone(time, knownZone(zone))))),
   ]),
   ...Object.entries(durationParts).map(([name, part]) =>
     overload(`duration.${name}(): int`, (span: CelDuration) => part(span.nanos)),

@@ -1,7 +1,7 @@
 import { parseAddress } from '@flotilla/base';
 import { ValueList, ValueMap } from '../collections.js';
 import { traversalCost } from '../cost.js';
-import { type CostFunction, type Overload, overload, stricter } from '../overload.js';
+import { type CostFunction, type Overload, overload } from '../overload.js';
 import { CelError, type CelMap, CelOpaque, sizeOf } from '../values.js';
 import { libraryTypes } from './opaque-types.js';
 
@@ -33,13 +33,8 @@ const parsing: CostFunction = ([text = null]) => traversalCost(sizeOf(text));
 const u = 'kubernetes.URL';
 
 export const urls: readonly Overload[] = [
-  stricter(overload(`url(string): ${u}`, parseUrl, parsing), (_, text: string) => {
-    const problem = hostProblem(text);
-    return problem === undefined ? undefined : new CelError(`URL parse error during conversion from string: ${problem}`);
-  }),
-  stricter(overload('isURL(string): bool', isUrl, parsing), (isValid: boolean, text: string) =>
-    isValid && hostProblem(text) !== undefined ? false : undefined,
-  ),
+  overload(`url(string): ${u}`, parseUrl, parsing),
+  overload('isURL(string): bool', isUrl, parsing),
   overload(`${u}.getScheme(): string`, ({ scheme }: CelUrl) => scheme),
   overload(`${u}.getHost(): string`, ({ host }: CelUrl) => host),
   overload(`${u}.getHostname(): string`, ({ host }: CelUrl) => host.replace(/:\d*$/, '').replace(/^\[|\]$/g, '')),
@@ -86,6 +81,9 @@ export function parseUrl(text: string): CelUrl {
   const userInfo = authority?.slice(0, authority.length - host.length) ?? '';
   if (/[^\w\-.~!$&'()*+,;=:%@]/.test(userInfo)) throw fail('net/url: invalid userinfo');
 
+  const problem = hostProblem(text);
+  if (problem !== undefined) throw fail(problem);
+
   const escapedPath = escapePath(path);
   const normalized = JSON.stringify([scheme, authority, escapedPath || rest, query, fragment]);
   // As in Go, a host may escape only non-ASCII bytes and the `%` before an IPv6 zone.
@@ -93,15 +91,14 @@ export function parseUrl(text: string): CelUrl {
   return new CelUrl(normalized, scheme, decodedHost, escapedPath, query ?? '');
 }
 
-/** Returns why Kubernetes rejects the host of a URL that `parseUrl` accepts. It reads a fragment that follows the host as part of it. */
-export function hostProblem(text: string): string | undefined {
+/** Kubernetes reads a fragment that follows the host as part of it, and requires an IPv6 address between brackets. */
+function hostProblem(text: string): string | undefined {
   const authority = /^[a-z][a-z0-9+.-]*:\/\/([^/?]*)/i.exec(text)?.[1] ?? '';
+  if (authority.includes('#')) return 'invalid character "#" in host name';
+
   const literal = /^(?:.*@)?\[([^\]%]*)/.exec(authority)?.[1];
-  const fail = (why: string) => `parse ${JSON.stringify(text)}: ${why}`;
-  if (authority.includes('#')) return fail('invalid character "#" in host name');
-  return literal === undefined || (literal.includes(':') && parseAddress(literal) !== undefined)
-    ? undefined
-    : fail('invalid IP-literal');
+  if (literal === undefined) return undefined;
+  return literal.includes(':') && parseAddress(literal) !== undefined ? undefined : 'invalid IP-literal';
 }
 
 function isUrl(text: string): boolean {

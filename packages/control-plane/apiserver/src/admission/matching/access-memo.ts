@@ -1,7 +1,7 @@
-import type { AccessCheck, AuthorizationQuery, Tolerates } from '@flotilla/cel';
+import type { AccessCheck, AuthorizationQuery } from '@flotilla/cel';
 import type { Attributes, Decision } from '../../auth/authorizers/authorizer.js';
 import { noResource } from '../../requests/request-info.js';
-import { authenticatedGroup, serviceAccountsGroup, serviceAccountUserPrefix, type UserInfo } from '../../requests/user-info.js';
+import { serviceAccountsGroup, serviceAccountUserPrefix, type UserInfo } from '../../requests/user-info.js';
 
 /** The server's authorizer chain. */
 export interface Access {
@@ -23,14 +23,11 @@ type Answer = ReturnType<AccessCheck>;
  * not be, so an evaluation that needs a pending decision is abandoned and retried once it arrives.
  */
 export class AccessMemo {
-  /** Applies to all evaluations that share this memo. */
-  readonly tolerates: Tolerates;
   readonly #access: Access;
   readonly #user: UserInfo;
   readonly #answers = new Map<string, Answer>();
 
-  constructor(access: Access, user: UserInfo, tolerates: Tolerates = () => false) {
-    this.tolerates = tolerates;
+  constructor(access: Access, user: UserInfo) {
     this.#access = access;
     this.#user = user;
   }
@@ -39,7 +36,7 @@ export class AccessMemo {
     const key = JSON.stringify(question);
     const known = this.#answers.get(key);
     if (known !== undefined) return known;
-    const decided = this.#access.authorize(attributesOf(question, this.#user, this.tolerates));
+    const decided = this.#access.authorize(attributesOf(question, this.#user));
     if (!(decided instanceof Promise)) return this.#remember(key, answerOf(decided));
     throw new PendingDecision(
       decided.then(answerOf, failed).then((answer) => {
@@ -74,20 +71,16 @@ function failed(error: unknown): Answer {
   return { allowed: false, reason: '', error: error instanceof Error ? error.message : String(error) };
 }
 
-function attributesOf(question: AuthorizationQuery, requester: UserInfo, tolerates: Tolerates): Attributes {
-  const user = question.serviceAccount === undefined ? requester : serviceAccountUser(question.serviceAccount, tolerates);
+function attributesOf(question: AuthorizationQuery, requester: UserInfo): Attributes {
+  const user = question.serviceAccount === undefined ? requester : serviceAccountUser(question.serviceAccount);
   if ('path' in question) return { ...noResource, user, isResourceRequest: false, path: question.path, verb: question.verb };
   const { group: apiGroup, resource, subresource, namespace, name, verb, fieldSelector, labelSelector } = question;
   const target = { apiGroup, apiVersion: '*', resource, subresource, namespace, name, verb, fieldSelector, labelSelector };
   return { user, isResourceRequest: true, path: '', ...target };
 }
 
-function serviceAccountUser(
-  { namespace, name }: { readonly namespace: string; readonly name: string },
-  tolerates: Tolerates,
-): UserInfo {
+function serviceAccountUser({ namespace, name }: { readonly namespace: string; readonly name: string }): UserInfo {
+  // As in Kubernetes, the user lacks the group system:authenticated.
   const groups = [serviceAccountsGroup, `${serviceAccountsGroup}:${namespace}`];
-  if (tolerates(`in Kubernetes, authorizer.serviceAccount() lacks the group ${authenticatedGroup}`))
-    groups.push(authenticatedGroup);
   return { username: `${serviceAccountUserPrefix}${namespace}:${name}`, uid: '', groups, extra: {} };
 }

@@ -11,7 +11,6 @@ import {
   listOf,
   mapOf,
   type Program,
-  type Tolerates,
   type Value,
 } from '@flotilla/cel';
 import type { ErrorType } from '../policy-metrics.js';
@@ -106,7 +105,7 @@ export function evaluate(
     // Charge the cost budget only after the evaluation completes, so that one that restarts after an
     // asynchronous authorization check is charged once.
     let cost = 0;
-    const outcome = outcomeOf(compiled.program, activation, memo.tolerates, (units) => {
+    const outcome = outcomeOf(compiled.program, activation, (units) => {
       cost = units;
     });
     budget.spend(cost);
@@ -120,14 +119,9 @@ export function errorTypeOf(compiled: CompiledExpression): ErrorType {
   return 'problem' in compiled ? 'compile_error' : 'invalid_error';
 }
 
-function outcomeOf(
-  program: Program,
-  activation: Activation,
-  tolerates: Tolerates,
-  onCost: (units: number) => void,
-): EvaluationResult {
+function outcomeOf(program: Program, activation: Activation, onCost: (units: number) => void): EvaluationResult {
   try {
-    return { value: program.evaluate(activation, onCost, undefined, tolerates) };
+    return { value: program.evaluate(activation, onCost) };
   } catch (error) {
     if (!(error instanceof CelError || error instanceof CelCostError)) throw error;
     return { error: `expression '${program.source}' resulted in error: ${error.message}` };

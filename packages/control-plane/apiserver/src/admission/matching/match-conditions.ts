@@ -28,11 +28,8 @@ export async function conditionsHold(
   const budget = new CostBudget(matchConditionsCostBudget);
   const errors: string[] = [];
   let errorType: ErrorType = 'invalid_error';
-  const visible: Activation = (name) => {
-    const value = activation(name);
-    const isHidden = name === 'namespaceObject' && value !== null;
-    return isHidden && !memo.tolerates('in Kubernetes, namespaceObject is null in matchConditions') ? null : value;
-  };
+  // As in Kubernetes, match conditions do not see the namespace.
+  const visible: Activation = (name) => (name === 'namespaceObject' ? null : activation(name));
 
   try {
     for (const condition of conditions) {

@@ -34,7 +34,7 @@ describe('admission plugins for storage, ingress and runtime classes', () => {
     assert.equal(await classOf('without', { storageClassName: '' }), '');
   });
 
-  test('a resize beyond the allocatable resources of the node is rejected, except in an upgraded cluster', async () => {
+  test('a resize beyond the allocatable resources of the node is rejected', async () => {
     await client.create(kinds.nodes, { metadata: { name: 'small' }, status: { allocatable: { cpu: '2', memory: '1Gi' } } });
     const spec = (cpu: string) => ({
       nodeName: 'small',
@@ -48,10 +48,6 @@ describe('admission plugins for storage, ingress and runtime classes', () => {
       message: `pods "resized" is forbidden: node didn't have enough allocatable resources: cpu, requested: 3000, allocatable: 2000`,
       details: { name: 'resized', kind: 'pods', causes: [{ reason: 'NodeCapacity' }] },
     });
-    const annotations = { 'legacy.flotilla.local/infeasible-resize': 'true' };
-    await client.create(kinds.namespaces, { metadata: { name: 'kube-system', annotations } });
-    await client.list(kinds.namespaces);
-    assert.equal((await resize('3')).spec.containers[0].resources.requests.cpu, '3');
   });
 
   test('new PVCs and PVs get the protection finalizer', async () => {

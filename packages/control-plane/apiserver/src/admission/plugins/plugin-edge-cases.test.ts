@@ -107,8 +107,6 @@ test("NamespaceBoundary follows Pod Security's defaults and exempt namespaces, a
   await admit(configured, { object, namespace: 'exempt' }, unlabelled);
   await assert.rejects(admit(configured, { object }, unlabelled), /would preempt/);
   await assert.rejects(admit(namespaceBoundary(nobody), { object }, stored()), /would preempt/);
-  const switchNotYetCached = stored({ metadata: { annotations: { 'legacy.flotilla.local/confined-operators': 'true' } } });
-  await assert.rejects(admit(namespaceBoundary(nobody), { object }, switchNotYetCached), /confined-operators-/);
 });
 
 test('PodSecurity warns about an enforce label on an exempt namespace, but not about existing pods with an exempt RuntimeClass', async () => {

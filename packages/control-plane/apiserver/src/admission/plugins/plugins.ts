@@ -11,7 +11,7 @@ import { validatingPolicies } from '../policies/validating-policies.js';
 import { mutatingWebhooks } from '../webhooks/mutating.js';
 import { validatingWebhooks } from '../webhooks/validating.js';
 import { alwaysPullImages } from './always-pull-images/index.js';
-import { boundPodNomination, nodeDeclaredFeatureValidator } from './bound-pods/index.js';
+import { nodeDeclaredFeatureValidator } from './bound-pods/index.js';
 import { certificateApproval } from './certificates/approval.js';
 import { certificateConditionTimes } from './certificates/condition-times.js';
 import { issuedCertificate } from './certificates/issued-certificate.js';
@@ -34,7 +34,6 @@ import { namespaceLifecycle } from './namespace-lifecycle/index.js';
 import { nodeRestriction } from './node-restriction/index.js';
 import { ownerReferencesPermissionEnforcement } from './owner-references/index.js';
 import { podNodeSelector } from './pod-node-selector/index.js';
-import { resizedResources } from './pod-resize/added-resources.js';
 import { podResizeValidator } from './pod-resize/index.js';
 import { podSecurity } from './pod-security/index.js';
 import { podTopologyLabels } from './pod-topology-labels/index.js';
@@ -45,9 +44,6 @@ import { resourceQuota } from './resource-quota/index.js';
 import { runtimeClass } from './runtime-class/index.js';
 import { serviceAccount } from './service-account/index.js';
 import { storageObjectInUseProtection } from './storage-object-in-use/index.js';
-import { strictAddresses } from './strict-addresses/index.js';
-import { loopbackEndpointPlugins } from './strict-addresses/loopback-endpoints.js';
-import { strictValidation } from './strict-validation/index.js';
 import { taintNodesByCondition } from './taint-nodes-by-condition/index.js';
 import { unsupportedFeatures } from './unsupported-features/index.js';
 import { persistentVolumeClaimResize } from './volume-resize/index.js';
@@ -63,10 +59,6 @@ export interface PluginOptions {
   readonly admissionConfig?: AdmissionConfig;
   /** From --allow-privileged. */
   readonly allowPrivileged: boolean;
-  /** From --advertise-address, or its default. */
-  readonly advertiseAddress?: string | undefined;
-  /** The StrictIPCIDRValidation feature gate, if it was set. */
-  readonly strictAddresses?: boolean | undefined;
   readonly webhooks: WebhookClient;
   /** If absent, no metrics are recorded. */
   readonly admissionMetrics?: AdmissionMetrics | undefined;
@@ -196,11 +188,6 @@ export function admissionPlugins(options: PluginOptions): readonly AdmissionPlug
   return [
     ...certificates,
     deviceTaintTimes(options.clock),
-    strictValidation(),
-    strictAddresses(options.strictAddresses),
-    ...loopbackEndpointPlugins(options.advertiseAddress),
-    boundPodNomination(),
-    resizedResources(),
     systemPriorityClassProtection(),
     checkExpressions(),
     paramAccess(options.authorizer),

@@ -8,7 +8,6 @@ import {
   celTypes,
   LazyObject,
   type ObjectType,
-  type Tolerates,
 } from '@flotilla/cel';
 import type { AdmissionRequest } from '../admission.js';
 import { admissionVariables } from '../matching/admission-variables.js';
@@ -82,12 +81,7 @@ export function composeVariables(
 }
 
 /** Adds `variables` to the activation. Each is evaluated on first use and charged to `budget`. */
-export function withVariables(
-  policy: Composition,
-  activation: Activation,
-  budget: CostBudget,
-  tolerates?: Tolerates,
-): Activation {
+export function withVariables(policy: Composition, activation: Activation, budget: CostBudget): Activation {
   const variables: LazyObject = new LazyObject(policy.variablesType, (name) => {
     const variable = policy.variables.get(name);
     if (variable === undefined) return undefined;
@@ -99,7 +93,7 @@ export function withVariables(
       const onCost = (units: number) => {
         cost = units;
       };
-      const value = variable.program.evaluate(composed, onCost, undefined, tolerates);
+      const value = variable.program.evaluate(composed, onCost);
       budget.spend(cost);
       return value;
     } catch (error) {

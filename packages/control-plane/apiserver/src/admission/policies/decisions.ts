@@ -1,4 +1,4 @@
-import { type Activation, CostBudget, runtimeCostBudget, type Tolerates, type Value, valueTypeText } from '@flotilla/cel';
+import { type Activation, CostBudget, runtimeCostBudget, type Value, valueTypeText } from '@flotilla/cel';
 import { type Access, AccessMemo } from '../matching/access-memo.js';
 import { admissionActivation, matchConditionVariables } from '../matching/admission-variables.js';
 import { type EvaluationResult, errorTypeOf, evaluate, OutOfBudgetError } from '../matching/evaluation.js';
@@ -36,18 +36,13 @@ export interface Findings {
 
 const nothing: Findings = { denials: [], annotations: [], annotationErrors: [] };
 
-export async function findingsOf(
-  policy: CompiledPolicy,
-  subject: Subject,
-  access: Access,
-  tolerates: Tolerates,
-): Promise<Findings> {
+export async function findingsOf(policy: CompiledPolicy, subject: Subject, access: Access): Promise<Findings> {
   const { request, shown } = subject;
-  const memo = new AccessMemo(access, request.user, tolerates);
+  const memo = new AccessMemo(access, request.user);
   const ignored = policy.spec.failurePolicy === 'Ignore';
   const budget = new CostBudget(runtimeCostBudget);
   const objects = await versionedObjects(request, shown);
-  const activation = withVariables(policy, admissionActivation(request, shown, objects, memo, subject), budget, tolerates);
+  const activation = withVariables(policy, admissionActivation(request, shown, objects, memo, subject), budget);
 
   const held = await conditionsHold(
     policy.conditions,

@@ -209,21 +209,14 @@ test('a failing policy blocks writes of webhook configurations, but not deletes 
   assert.equal((await dryRun(policies, policy('other', { mutations: [apply('Object{}')] }))).code, 201);
 });
 
-test('a validating policy applies to webhook configurations, unless the lenient-validating-policies annotation is set', async () => {
+test('a validating policy applies to webhook configurations', async () => {
   const spec = { matchConstraints: matching('mutatingwebhookconfigurations'), validations: [{ expression: 'false' }] };
   await create(`${base}/validatingadmissionpolicies`, { metadata: { name: 'v' }, spec });
   const binding = { policyName: 'v', validationActions: ['Deny'] };
   await create(`${base}/validatingadmissionpolicybindings`, { metadata: { name: 'v' }, spec: binding });
-  for (const [value, code] of [
-    ['true', 201],
-    [null, 422],
-  ] as const) {
-    const body = { metadata: { annotations: { 'legacy.flotilla.local/lenient-validating-policies': value } } };
-    const headers = { 'content-type': 'application/merge-patch+json' };
-    await server.call('/api/v1/namespaces/kube-system', { method: 'PATCH', headers, body });
-    await server.call('/api/v1/namespaces');
-    assert.equal((await dryRun(`${base}/mutatingwebhookconfigurations`, { metadata: { name: 'w' } })).code, code);
-  }
+  await server.call(`${base}/validatingadmissionpolicies`);
+  await server.call(`${base}/validatingadmissionpolicybindings`);
+  assert.equal((await dryRun(`${base}/mutatingwebhookconfigurations`, { metadata: { name: 'w' } })).code, 422);
 });
 
 test('the author of a policy or binding must be allowed to read its params', async () => {

@@ -3,7 +3,6 @@ import type { AdmissionPlugin, AdmissionRequest } from '../admission.js';
 import { type Access, AccessMemo } from '../matching/access-memo.js';
 import { CompilationCache } from '../matching/compilation-cache.js';
 import { versionedObjects } from '../matching/review-request.js';
-import { celTolerance } from '../matching/tolerance.js';
 import { MutatorRunner } from '../mutation/mutator-runner.js';
 import { admissionDenied } from '../plugins/rejection.js';
 import { boundPolicies, forEachMatch, isSubjectToPolicies, mutatingResources } from './bound-policies.js';
@@ -45,7 +44,7 @@ export function mutatingPolicies(access: Access): AdmissionPlugin {
       }
 
       if (matches.length > 0) {
-        const memo = new AccessMemo(access, request.user, await celTolerance(request, reads));
+        const memo = new AccessMemo(access, request.user);
         const mutators = matches.map((match) => new PolicyMutator(match, memo));
         await runner.run(request, pass, mutators);
       }

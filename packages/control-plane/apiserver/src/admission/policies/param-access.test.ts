@@ -1,16 +1,15 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { kinds } from '@flotilla/api';
-import { lenientValidatingPolicies } from '../../legacy-behaviors.js';
 import { anonymousUser } from '../../requests/user-info.js';
-import { admit, permitting, readsOf, systemNamespace, userNamed } from '../../testing/admission.js';
+import { admit, permitting, readsOf, userNamed } from '../../testing/admission.js';
 import type { Loose } from '../../testing/registries.js';
 import { paramAccess } from './param-access.js';
 
-test("changing a binding's spec needs access to its params, unless the cluster is an upgraded one", async () => {
+test("changing a binding's spec needs access to its params", async () => {
   const plugin = paramAccess({ authorize: () => ({ verdict: 'no-opinion', reason: '' }) });
   const spec = { policyName: 'p', paramRef: { name: 'secret' } };
-  const update = async (change: object, annotations = {}) => {
+  const update = async (change: object) => {
     const request: Loose = {
       definition: kinds.mutatingAdmissionPolicyBindings,
       name: 'b',
@@ -18,14 +17,12 @@ test("changing a binding's spec needs access to its params, unless the cluster i
       old: { spec },
       object: { spec: { ...spec, ...change } },
     };
-    const reads: Loose = { live() {}, cached: () => ({ get: () => ({ metadata: { annotations } }) }) };
+    const reads: Loose = { live() {} };
     await plugin.validate?.(request, reads);
   };
-  const legacy = { 'legacy.flotilla.local/lenient-validation': 'true' };
   await update({});
   await assert.rejects(update({ matchResources: {} }), /spec.paramRef: Forbidden/);
-  await update({ matchResources: {} }, legacy);
-  await assert.rejects(update({ policyName: 'q' }, legacy), /spec.paramRef: Forbidden/);
+  await assert.rejects(update({ policyName: 'q' }), /spec.paramRef: Forbidden/);
 });
 
 describe('access to params', () => {
@@ -35,8 +32,8 @@ describe('access to params', () => {
     object: { spec: { policyName, paramRef } },
   });
 
-  function write(request: object, permission = '', system = systemNamespace()) {
-    const reads = readsOf({ namespaces: [system], validatingadmissionpolicies: [policy('Secret')] });
+  function write(request: object, permission = '') {
+    const reads = readsOf({ validatingadmissionpolicies: [policy('Secret')] });
     return admit(paramAccess(permitting(permission)), { definition: kinds.validatingAdmissionPolicies, ...request }, reads);
   }
 
@@ -64,12 +61,5 @@ describe('access to params', () => {
     const early = bindingOf('future', { name: 'key' });
     await write(early, 'get *.* key');
     await assert.rejects(write(early, 'get secrets key'), /while the policy future does not exist/);
-  });
-
-  test('is waived in an upgraded cluster only for validating policies, with a warning', async () => {
-    const system = systemNamespace(lenientValidatingPolicies);
-    const object = policy('Secret');
-    assert.match((await write({ object }, '', system)).warnings.join(), /must have "get" permission/);
-    await assert.rejects(write({ object, definition: kinds.mutatingAdmissionPolicies }, '', system), /Forbidden/);
   });
 });

@@ -1,11 +1,9 @@
 import { equalJson, forbidden, type KubernetesObject, type ParamKind, parseApiVersion, statusErrors } from '@flotilla/api';
-import { keepsLegacy, lenientValidatingPolicies, lenientValidation } from '../../legacy-behaviors.js';
 import { noResource } from '../../requests/request-info.js';
 import { systemMasters } from '../../requests/user-info.js';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../admission.js';
-import { allowsLegacy } from '../allows-legacy.js';
 import type { Access } from '../matching/access-memo.js';
-import { type Binding, policyResourcesOf, validatingResources } from './bound-policies.js';
+import { type Binding, policyResourcesOf } from './bound-policies.js';
 import type { PolicySpec } from './composition.js';
 
 /** The permission to read parameter objects that a user needs in order to write an admission policy or binding. */
@@ -17,8 +15,6 @@ interface ParamRead {
   readonly name: string;
   /** Completes the sentence `user "NAME" …` if the read is not allowed. */
   readonly lacks: string;
-  /** Whether an update keeps the params, and only applies them to other requests or with other actions. */
-  readonly isUnchanged?: boolean;
 }
 
 /**
@@ -47,11 +43,8 @@ export function paramAccess(access: Access): AdmissionPlugin {
       const { verdict } = await access.authorize({ ...noResource, ...target, user, isResourceRequest: true, path: '' });
       if (verdict === 'allow') return;
 
-      if (read.isUnchanged && (await allowsLegacy(request, reads, lenientValidation))) return;
       const problem = `user ${JSON.stringify(user.username)} ${read.lacks}`;
-      if (resources === validatingResources && (await keepsLegacy(reads, lenientValidatingPolicies)))
-        request.notes?.warn(problem);
-      else throw statusErrors.invalid(definition, request.name, [forbidden(read.field, problem)]);
+      throw statusErrors.invalid(definition, request.name, [forbidden(read.field, problem)]);
     },
   };
 }
@@ -73,7 +66,6 @@ async function bindingRead(request: AdmissionRequest, policies: string, reads: A
   const { paramRef, policyName = '' } = specOf(request.object);
   const before = specOf(request.old);
   if (paramRef === undefined || equalJson(specOf(request.object), before)) return undefined;
-  const isUnchanged = equalJson(paramRef, before.paramRef) && policyName === before.policyName;
   const policy: KubernetesObject | undefined = await reads.live(
     { group: request.definition.group, plural: policies },
     '',
@@ -86,7 +78,7 @@ async function bindingRead(request: AdmissionRequest, policies: string, reads: A
     policy === undefined
       ? `does not have "${verb}" permission for all groups, versions and resources, which is required while the policy ${policyName} does not exist`
       : `does not have "${verb}" permission on the object referenced by paramRef`;
-  return { field: 'spec.paramRef', paramKind: specOf(policy).paramKind, verb, namespace, name, lacks, isUnchanged };
+  return { field: 'spec.paramRef', paramKind: specOf(policy).paramKind, verb, namespace, name, lacks };
 }
 
 /**

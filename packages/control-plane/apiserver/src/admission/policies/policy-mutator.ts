@@ -82,7 +82,7 @@ export class PolicyMutator implements Mutator {
 
     try {
       const budget = new CostBudget(runtimeCostBudget);
-      const variables = withVariables(policy, activation, budget, this.#memo.tolerates);
+      const variables = withVariables(policy, activation, budget);
       const outcome = await evaluate(mutation.expression, variables, budget, this.#memo);
       if ('error' in outcome) return { type: 'fail', why: outcome.error };
       const patched = applyMutation(mutation, outcome.value, object, subject);

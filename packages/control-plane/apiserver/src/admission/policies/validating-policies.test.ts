@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { kinds } from '@flotilla/api';
 import { ManualClock } from '@flotilla/base';
-import { lenientCel, lenientValidatingPolicies } from '../../legacy-behaviors.js';
-import { admit, readsOf, systemNamespace } from '../../testing/admission.js';
+import { admit, readsOf } from '../../testing/admission.js';
 import { configMap, type Loose, pod } from '../../testing/registries.js';
 import { validatingPolicies } from './validating-policies.js';
 
@@ -16,16 +15,15 @@ const broken = 'object.missing == 1';
 interface Setup {
   readonly bindings?: readonly object[];
   readonly request?: object;
-  readonly system?: object;
   readonly reads?: object;
   readonly access?: Loose;
 }
 
 /** Creates a pod under a policy that, by default, denies everything. Another policy has no binding. */
-function create(policy: object, { bindings = [{}], request, system = systemNamespace(), reads, access }: Setup = {}) {
+function create(policy: object, { bindings = [{}], request, reads, access }: Setup = {}) {
   const base = { failurePolicy: 'Fail', matchConstraints: { resourceRules: [ruleFor('*')] }, validations: expressions('false') };
   const stored = readsOf({
-    namespaces: [system, { metadata: { name: 'team' } }],
+    namespaces: [{ metadata: { name: 'team' } }],
     configmaps: [
       configMap('open', { metadata: { namespace: 'team', labels: { use: 'yes' } } }),
       configMap('closed', { metadata: { namespace: 'team' } }),
@@ -76,12 +74,8 @@ describe("a policy's scope", () => {
     }
   });
 
-  test('excludes webhook configurations only in an upgraded cluster', async () => {
-    const request = { definition: kinds.validatingWebhookConfigurations };
-    const system = systemNamespace(lenientValidatingPolicies);
-    await assert.rejects(create({}, { request }), denial);
-    await create({}, { request, system });
-    await assert.rejects(create({}, { system }), denial);
+  test('includes webhook configurations', async () => {
+    await assert.rejects(create({}, { request: { definition: kinds.validatingWebhookConfigurations } }), denial);
   });
 });
 
@@ -93,12 +87,8 @@ describe('namespaceObject', () => {
     for (const definition of [kinds.nodes, kinds.namespaces]) await create({ validations: isNull }, { request: { definition } });
   });
 
-  test('is null in match conditions, except in an upgraded cluster, which warns where that matters', async () => {
-    const system = systemNamespace(lenientCel);
-    const policy = { matchConditions: isNull, validations: expressions('true') };
+  test('is null in match conditions', async () => {
     await assert.rejects(create({ matchConditions: isNull }), denial);
-    assert.match((await create({ matchConditions: isNull }, { system })).warnings.join(), /not portable/);
-    assert.deepEqual(await create(policy, { system, request: { definition: kinds.nodes } }), nothing);
   });
 });
 

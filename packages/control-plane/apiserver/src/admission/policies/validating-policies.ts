@@ -1,11 +1,7 @@
 import type { Clock } from '@flotilla/base';
-import type { Tolerates } from '@flotilla/cel';
-import { keepsLegacy, lenientValidatingPolicies } from '../../legacy-behaviors.js';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../admission.js';
 import type { Access } from '../matching/access-memo.js';
 import { CompilationCache } from '../matching/compilation-cache.js';
-import { isExempt } from '../matching/rules.js';
-import { celTolerance } from '../matching/tolerance.js';
 import type { RecordFailedCheck } from '../policy-metrics.js';
 import { type Binding, boundPolicies, forEachMatch, isSubjectToPolicies, validatingResources } from './bound-policies.js';
 import { type CompiledPolicy, compilePolicy } from './compiled-policy.js';
@@ -28,7 +24,7 @@ export function validatingPolicies(tools: Tools): AdmissionPlugin {
 
     async validate(request, reads) {
       const bound = await boundPolicies(validatingResources, compiled, reads);
-      if (bound.length === 0 || (isExempt(request) && (await keepsLegacy(reads, lenientValidatingPolicies)))) return;
+      if (bound.length === 0) return;
       const outcomes = new PolicyDecisions(request);
       for (const { policy, bindings } of bound) await applyPolicy(policy, bindings, request, reads, tools, outcomes);
       outcomes.conclude();
@@ -46,7 +42,7 @@ async function applyPolicy(
 ): Promise<void> {
   const { spec, name } = policy;
   await forEachMatch(spec, bindings, request, reads, {
-    matched: async (binding, subject) => check(policy, binding, subject, tools, outcomes, await celTolerance(request, reads)),
+    matched: (binding, subject) => check(policy, binding, subject, tools, outcomes),
     misconfigured(binding, message) {
       if (spec.failurePolicy !== 'Ignore') outcomes.deny(name, binding, { message });
     },
@@ -60,10 +56,9 @@ async function check(
   subject: Subject,
   { access, clock, record }: Tools,
   outcomes: PolicyDecisions,
-  tolerates: Tolerates,
 ): Promise<void> {
   const startMs = clock.monotonicMs();
-  const findings = await findingsOf(policy, subject, access, tolerates);
+  const findings = await findingsOf(policy, subject, access);
   const checked = { policy: policy.name, binding: binding.name, seconds: (clock.monotonicMs() - startMs) / 1_000 };
 
   const { validationActions = [] } = binding;

@@ -1,20 +1,17 @@
 import { type Definition, qualifiedNameProblems, statusErrors } from '@flotilla/api';
 import { type Clock, errorMessage, type Logger } from '@flotilla/base';
-import { lenientWebhooks } from '../../legacy-behaviors.js';
 import { webhookTimeoutByDefaultMs } from '../../limits.js';
 import { HttpStatusError } from '../../webhooks/http-status-error.js';
 import type { WebhookClient } from '../../webhooks/webhook-client.js';
 import type { WebhookCredentials } from '../../webhooks/webhook-credentials.js';
 import type { AdmissionReads, AdmissionRequest } from '../admission.js';
 import type { AdmissionMetrics, WebhookCall } from '../admission-metrics.js';
-import { allowsLegacy } from '../allows-legacy.js';
 import { type Access, AccessMemo } from '../matching/access-memo.js';
 import { admissionActivation, matchConditionVariables } from '../matching/admission-variables.js';
 import { conditionsHold } from '../matching/match-conditions.js';
 import { versionedObjects } from '../matching/review-request.js';
 import { matchRules } from '../matching/rules.js';
 import { namespaceMatches, objectMatches } from '../matching/selectors.js';
-import { celTolerance } from '../matching/tolerance.js';
 import type { Hook } from './hook-source.js';
 import { malformedField } from './malformed-field.js';
 import {
@@ -59,7 +56,7 @@ export async function matchHook(
   // Rules come first, so that an unmatched request cannot fail because its namespace is missing.
   if (shown === undefined || !(await namespaceMatches(webhook.namespaceSelector, request, reads))) return undefined;
   if (conditions.length === 0) return shown;
-  const memo = new AccessMemo(access, request.user, await celTolerance(request, reads));
+  const memo = new AccessMemo(access, request.user);
   const activation = matchConditionVariables(
     admissionActivation(request, shown, await versionedObjects(request, shown), memo),
     request,
@@ -100,7 +97,7 @@ export async function callWebhook(
     metrics?.webhook({ name, phase, operation: request.operation, seconds, code, refusal });
   };
   const sent = await send(hook, request, shown, reads, tools);
-  const outcome = 'failure' in sent ? sent : await interpret(sent, request, reads, mutating);
+  const outcome = 'failure' in sent ? sent : interpret(sent, mutating);
 
   if ('failure' in outcome) {
     const failsOpen = failurePolicy === 'Ignore';
@@ -154,19 +151,14 @@ async function send(
   }
 }
 
-async function interpret(
-  { review, answer }: RoundTrip,
-  request: AdmissionRequest,
-  reads: AdmissionReads,
-  mutating: boolean,
-): Promise<AdmissionResponse | Failure> {
+function interpret({ review, answer }: RoundTrip, mutating: boolean): AdmissionResponse | Failure {
   const invalid = (why: string) => ({ failure: `received invalid webhook response: ${why}` });
   try {
     const response = readAdmissionResponse(review, answer, mutating);
     // A denial that could be read above skips this check, because `failurePolicy: Ignore` admits after a failed call.
     // One that could not be read, such as a denial with the wrong UID, is a failed call.
     const field = response.allowed ? malformedField(answer) : undefined;
-    if (field === undefined || (await allowsLegacy(request, reads, lenientWebhooks))) return response;
+    if (field === undefined) return response;
     return invalid(`response.${field} is malformed`);
   } catch (error) {
     return error instanceof UnsupportedPatchError ? { failure: error.message } : invalid(errorMessage(error));

@@ -17,7 +17,8 @@ describe('admission webhooks', () => {
   let server: TestServer;
   let hook: WebhookServer;
   before(async () => {
-    [server, hook] = await Promise.all([TestServer.start(), WebhookServer.start()]);
+    // A server that advertises a loopback address may proxy to the test's backend.
+    [server, hook] = await Promise.all([TestServer.start('--advertise-address=127.0.0.1'), WebhookServer.start()]);
     await call('POST', '/apis/rbac.authorization.k8s.io/v1/clusterrolebindings', {
       metadata: { name: 'alice' },
       roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: 'cluster-admin' },
@@ -65,14 +66,7 @@ describe('admission webhooks', () => {
     assert.equal(list.json.items.length, count);
   }
 
-  async function setLegacy(name: string, value: string | null): Promise<void> {
-    await call('PATCH', '/api/v1/namespaces/kube-system', {
-      metadata: { annotations: { [`legacy.flotilla.local/${name}`]: value } },
-    });
-    await call('GET', '/api/v1/namespaces');
-  }
-
-  test('a malformed response fails the call, unless the cluster is an upgraded one', async () => {
+  test('a malformed response fails the call', async () => {
     const responses = [
       { allowed: true, warnings: 'old' },
       { allowed: true, auditAnnotations: { n: 1 } },
@@ -81,15 +75,9 @@ describe('admission webhooks', () => {
       '207 {"response":{"allowed":true}}',
     ];
     await withHooks('mutating', [{ admissionReviewVersions: ['v1beta1'] }], async () => {
-      for (const [legacy, code] of [
-        ['true', 201],
-        [null, 500],
-      ] as const) {
-        await setLegacy('lenient-webhooks', legacy);
-        for (const response of responses) {
-          hook.reset(() => response);
-          assert.equal((await call('POST', `${maps}?dryRun=All`, configMap('x'))).code, code, JSON.stringify(response));
-        }
+      for (const response of responses) {
+        hook.reset(() => response);
+        assert.equal((await call('POST', `${maps}?dryRun=All`, configMap('x'))).code, 500, JSON.stringify(response));
       }
     });
   });
@@ -589,7 +577,6 @@ describe('admission webhooks', () => {
       await once(backend.listen(0, hook.address), 'listening');
       t.after(() => backend.close());
       await call('PATCH', `${path}/connected/status`, { status: { podIP: hook.address } });
-      await setLegacy('proxy-to-local-addresses', 'true');
       assert.equal((await call('GET', `${path}/connected:${(backend.address() as AddressInfo).port}/proxy/a/b`)).text, '/other');
       assert.equal(hook.reviews[0].request.object.path, '/a/b');
     });

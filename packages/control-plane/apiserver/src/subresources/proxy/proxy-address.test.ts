@@ -3,7 +3,6 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
-import { legacyAnnotation, proxyToLocalAddresses } from '../../legacy-behaviors.js';
 import { TestServer } from '../../testing/api-servers.js';
 import { isProxyable } from './proxy-address.js';
 
@@ -24,7 +23,7 @@ test('a cluster on loopback addresses can proxy to those, but not to link-local 
   assert.equal(await isProxyable('http://169.254.7.7', '127.0.0.2'), false);
 });
 
-test('pods/proxy and nodes/proxy reject a loopback address, except in an upgraded cluster', async (t) => {
+test('pods/proxy and nodes/proxy reject a loopback address', async (t) => {
   const address = '127.22.7.8';
   const backend = createServer((_request, response) => response.end('reached'));
   await once(backend.listen(0, address), 'listening');
@@ -43,9 +42,4 @@ test('pods/proxy and nodes/proxy reject a loopback address, except in an upgrade
 
   const paths = [`/api/v1/nodes/n:${port}/proxy/`, `${namespace}/pods/p:${port}/proxy/`];
   for (const path of paths) assert.match((await server.call(path)).text, /address not allowed/);
-  const annotations = { [legacyAnnotation(proxyToLocalAddresses)]: 'true' };
-  await patch('/api/v1/namespaces/kube-system', { metadata: { annotations } });
-  // A consistent list waits until the watch cache has the annotation.
-  await server.call('/api/v1/namespaces');
-  for (const path of paths) assert.equal((await server.call(path)).text, 'reached');
 });

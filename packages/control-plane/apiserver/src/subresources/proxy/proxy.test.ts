@@ -97,7 +97,7 @@ test('services/proxy needs the name of a named port', async () => {
   assert.match(reply.json.message, /use "s:web"/);
 });
 
-test("services/proxy connects only to pods in the Service's namespace, unless the legacy behavior proxy-to-any-endpoint is on", async (t) => {
+test("services/proxy connects only to pods in the Service's namespace", async (t) => {
   const other = '127.22.7.7';
   const backend = createServer(answer).listen(0, other);
   t.after(() => {
@@ -120,11 +120,6 @@ test("services/proxy connects only to pods in the Service's namespace, unless th
   await server.call('/apis/discovery.k8s.io/v1/endpointslices');
   const proxied = () => server.call(`${services}/manual/proxy/a`);
   assert.match((await proxied()).text, /no endpoints available for service/);
-  const body = { metadata: { annotations: { 'legacy.flotilla.local/proxy-to-any-endpoint': 'true' } } };
-  const headers = { 'content-type': 'application/merge-patch+json' };
-  await server.call('/api/v1/namespaces/kube-system', { method: 'PATCH', body, headers });
-  await server.call('/api/v1/namespaces');
-  assert.equal((await proxied()).text, `${port} /a`);
 });
 
 describe('proxied pod responses', () => {

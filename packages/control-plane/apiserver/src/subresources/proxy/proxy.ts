@@ -9,13 +9,6 @@ import type { Exchange, SubresourceHandler } from '../../http/exchange.js';
 import { hasBody } from '../../http/message.js';
 import type { KubeletClient } from '../../kubelet-client/kubelet-client.js';
 import { kubeletUrl } from '../../kubelet-client/node-location.js';
-import {
-  keepsLegacy,
-  legacyWarning,
-  nonportableInput,
-  proxyToAnyEndpoint,
-  proxyToLocalAddresses,
-} from '../../legacy-behaviors.js';
 import { admittedPath } from '../../request-options/connect-options.js';
 import type { Registry, RequestContext } from '../../requests/registry.js';
 import { endpointsOfPods, ofPrimaryFamily, readyEndpoints } from '../../services/ready-endpoints.js';
@@ -59,20 +52,18 @@ export function proxyHandlers(
     async (exchange) => {
       const context = { user: exchange.user, signal: exchange.signal };
       const backend = await find(parseTarget(exchange.info.name, resource.replace(/s\/proxy$/, '')), exchange, context);
-      await checkAddress(registry, exchange, backend.url, advertiseAddress);
+      await checkAddress(backend.url, advertiseAddress);
       await forward(exchange, backend);
     },
   ]);
 }
 
 /** @throws StatusError BadRequest if the address is not proxyable, ServiceUnavailable if it does not resolve */
-async function checkAddress(registry: Registry, exchange: Exchange, url: string, advertiseAddress?: string): Promise<void> {
+async function checkAddress(url: string, advertiseAddress?: string): Promise<void> {
   const isAllowed = await isProxyable(url, advertiseAddress).catch((error: unknown) => {
     throw statusErrors.serviceUnavailable(`error trying to reach service: ${errorMessage(error)}`);
   });
-  if (isAllowed) return;
-  if (!(await keepsLegacy(registry, proxyToLocalAddresses))) throw statusErrors.badRequest('address not allowed');
-  exchange.warn(legacyWarning(proxyToLocalAddresses));
+  if (!isAllowed) throw statusErrors.badRequest('address not allowed');
 }
 
 /**
@@ -143,8 +134,7 @@ async function serviceUrl(
   // In Kubernetes, a URL without a port selects the port without a name.
   if (target.port === '' && port.name) {
     const problem = `the URL names no port of service ${JSON.stringify(target.name)}; use "${target.name}:${port.name}"`;
-    if (!(await keepsLegacy(registry, nonportableInput))) throw statusErrors.serviceUnavailable(problem);
-    exchange.warn(`${problem}: ${legacyWarning(nonportableInput)}`);
+    throw statusErrors.serviceUnavailable(problem);
   }
 
   const found = ofPrimaryFamily(
@@ -153,10 +143,7 @@ async function serviceUrl(
   );
   // Proxy only to endpoints that are pods in the namespace. Otherwise a user who can write EndpointSlices
   // could reach any host from the API server's network.
-  const ofPods = await endpointsOfPods(registry, namespace, found);
-  const isLenient = ofPods.length < found.length && (await keepsLegacy(registry, proxyToAnyEndpoint));
-  if (isLenient) exchange.warn(legacyWarning(proxyToAnyEndpoint));
-  const allowed = isLenient ? found : ofPods;
+  const allowed = await endpointsOfPods(registry, namespace, found);
   if (allowed.length === 0) throw unavailable;
 
   const endpoint = pick(random, allowed);

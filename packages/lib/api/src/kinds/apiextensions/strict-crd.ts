@@ -6,7 +6,7 @@ import { dns1035LabelProblems } from '../../validation/names.js';
 import { validateWebhookPath } from '../admissionregistration/webhook-client.js';
 import { schemasOf } from './shared-parts.js';
 
-/** The checks of an otherwise valid CRD that upgraded clusters may skip. */
+/** The checks of an otherwise valid CRD that stored ones may fail. */
 export function strictCrdErrors({ spec }: CustomResourceDefinition): FieldError[] {
   const emptyNames = (['shortNames', 'categories'] as const).flatMap((list) =>
     (spec.names[list] ?? []).flatMap((name, index) =>

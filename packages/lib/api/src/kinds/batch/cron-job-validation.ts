@@ -4,7 +4,7 @@ import type { Draft } from '../../objects.js';
 import { fields, isSet, optional, type Rule, untilError, validator, where } from '../../validation/rules.js';
 import { ifChanged } from '../../validation/update-rules.js';
 import { format, notNegative, rejectStruct, requiredAmong, requiredFormat, textThat } from '../../validation/value-rules.js';
-import { isNonIanaZone } from '../../values/time-zones.js';
+import { isMiscasedZone, isNonIanaZone } from '../../values/time-zones.js';
 import { scheduleProblem } from './cron-schedule.js';
 import { jobSpec } from './job-spec-validation.js';
 
@@ -86,7 +86,8 @@ export const validateCronJobCreate = validator<CronJob>(fields({ metadata: field
 /** `Intl` knows names that the IANA database lacks, and a schedule's prefix may name any zone. */
 export function validateIanaZones({ spec: { timeZone = '', schedule = '' } = {} }: Draft<CronJob>): FieldError[] {
   const errors: FieldError[] = [];
-  if (isNonIanaZone(timeZone)) errors.push(invalid('spec.timeZone', timeZone, `unknown time zone ${timeZone}`));
+  const isUnknown = timeZone !== '' && (isNonIanaZone(timeZone) || isMiscasedZone(timeZone));
+  if (isUnknown) errors.push(invalid('spec.timeZone', timeZone, `unknown time zone ${timeZone}`));
 
   const prefix = /^(?:CRON_)?TZ=(\S+)/.exec(schedule)?.[1] ?? 'Local';
   const isKnown = prefix === 'Local' || (isTimeZone(prefix) && !isNonIanaZone(prefix));

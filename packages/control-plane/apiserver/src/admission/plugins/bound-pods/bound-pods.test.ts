@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { kinds } from '@flotilla/api';
-import { legacyAnnotation, legacyNamespace, nominateBoundPod } from '../../../legacy-behaviors.js';
 import { failure, type Loose, pod, Registries } from '../../../testing/registries.js';
 import { nodeDeclaredFeatureValidator } from './index.js';
 
@@ -35,13 +34,9 @@ describe('admission of pods that are bound to a node', () => {
     assert.deepEqual((await client.create(kinds.pods, onNode('direct'))).metadata.labels, topology);
   });
 
-  test('setting nominatedNodeName on a bound pod is rejected, unless the cluster has the annotation for that legacy behavior', async () => {
+  test('setting nominatedNodeName on a bound pod is rejected', async () => {
     await client.create(kinds.pods, onNode('late'));
     assert.match(await failure(nominate('late')), /^422 Invalid: .*may not be set on pods that are already bound/);
-    const annotations = { [legacyAnnotation(nominateBoundPod)]: 'true' };
-    await client.create(kinds.namespaces, { metadata: { name: legacyNamespace, annotations } });
-    await client.list(kinds.namespaces);
-    await nominate('late');
   });
 });
 

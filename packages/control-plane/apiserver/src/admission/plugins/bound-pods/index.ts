@@ -1,8 +1,5 @@
-// Plugins that validate an update of a pod against the node that it is bound to.
-import { featuresToUpdate, forbidden, resourceTypes, statusErrors, undeclaredFeatures } from '@flotilla/api';
-import { nominateBoundPod } from '../../../legacy-behaviors.js';
+import { featuresToUpdate, resourceTypes, undeclaredFeatures } from '@flotilla/api';
 import type { AdmissionPlugin } from '../../admission.js';
-import { allowsLegacy } from '../../allows-legacy.js';
 import { forKind } from '../for-kind.js';
 import { admissionDenied } from '../rejection.js';
 import { getObject } from '../typed-reads.js';
@@ -23,23 +20,6 @@ export function nodeDeclaredFeatureValidator(): AdmissionPlugin {
       const lacking = undeclaredFeatures(node, needed).join(', ');
       if (lacking !== '')
         throw admissionDenied(request, `pod update requires features ${lacking} which are not available on node ${name}`);
-    },
-  });
-}
-
-/** Rejects setting `status.nominatedNodeName` on a bound pod, which would mislead autoscalers. Always enabled. */
-export function boundPodNomination(): AdmissionPlugin {
-  return forKind(resourceTypes.pods, {
-    name: 'BoundPodNomination',
-    on: ['UPDATE status'],
-    async validate(request, reads) {
-      const { object: pod, old } = request;
-      if (!old.spec.nodeName) return;
-      const { nominatedNodeName = '' } = pod.status ?? {};
-      if (nominatedNodeName === '' || nominatedNodeName === old.status?.nominatedNodeName) return;
-      if (await allowsLegacy(request, reads, nominateBoundPod)) return;
-      const error = forbidden('status.nominatedNodeName', 'may not be set on pods that are already bound to a node');
-      throw statusErrors.invalid(request.definition, request.name, [error]);
     },
   });
 }

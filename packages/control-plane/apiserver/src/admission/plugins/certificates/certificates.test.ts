@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { parsePkcs10 } from '@flotilla/pki';
 import { fileRequires, program, until } from '@flotilla/testing';
 import { certificateBlocks } from '../../../certificate-blocks.js';
+import { readsOf } from '../../../testing/admission.js';
 import { type Call, TestServer } from '../../../testing/api-servers.js';
 import { serverPair } from '../../../testing/certificates.js';
 import type { Loose } from '../../../testing/registries.js';
@@ -269,7 +270,7 @@ test('a reinvoked mutating webhook cannot change the spec.username of a CSR', as
   }
 });
 
-test('rejects a CSR with several requests or PEM headers, except in an upgraded cluster', async () => {
+test('rejects a CSR with several requests or PEM headers', async () => {
   const valid = pem('/CN=zoe');
   for (const text of [
     valid + valid,
@@ -281,12 +282,10 @@ test('rejects a CSR with several requests or PEM headers, except in an upgraded 
       name: 'zoe',
       object: { spec: { request: Buffer.from(text).toString('base64') } },
     };
-    const validate = async (annotations: object) => {
-      const reads: Loose = { cached: () => ({ get: () => ({ metadata: { annotations } }) }) };
-      await certificateSignedRequest().validate?.(request, reads);
-    };
-    await assert.rejects(validate({}), /exactly one CERTIFICATE REQUEST/);
-    await validate({ 'legacy.flotilla.local/ambiguous-csrs': 'true' });
+    await assert.rejects(
+      async () => certificateSignedRequest().validate?.(request, readsOf()),
+      /exactly one CERTIFICATE REQUEST/,
+    );
   }
 });
 

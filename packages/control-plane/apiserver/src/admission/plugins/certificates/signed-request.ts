@@ -1,7 +1,5 @@
 import { invalid, resourceTypes, statusErrors } from '@flotilla/api';
-import { ambiguousCsrs } from '../../../legacy-behaviors.js';
 import type { AdmissionPlugin } from '../../admission.js';
-import { allowsLegacy } from '../../allows-legacy.js';
 import { forKind } from '../for-kind.js';
 import { parseSpecRequest } from './pkcs10.js';
 
@@ -13,12 +11,11 @@ export function certificateSignedRequest(): AdmissionPlugin {
   return forKind(resourceTypes.certificateSigningRequests, {
     name: 'CertificateSignedRequest',
     on: ['CREATE'],
-    async validate(attributes, reads) {
-      const { object, definition, name } = attributes;
+    async validate({ object, definition, name }) {
       const { request } = object.spec;
       const pem = Buffer.from(request, 'base64').toString('latin1');
       let problem = await problemOf(request);
-      if (problem === undefined && isAmbiguous(pem) && !(await allowsLegacy(attributes, reads, ambiguousCsrs))) {
+      if (problem === undefined && isAmbiguous(pem)) {
         problem = 'must contain exactly one CERTIFICATE REQUEST block, without PEM headers';
       }
       if (problem === undefined) return;

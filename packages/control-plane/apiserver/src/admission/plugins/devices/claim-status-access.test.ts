@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { kinds } from '@flotilla/api';
 import type { Attributes } from '../../../auth/authorizers/authorizer.js';
-import { coarseClaimStatus, legacyAnnotation, legacyNamespace } from '../../../legacy-behaviors.js';
-import { failure, type Loose, noted, Registries } from '../../../testing/registries.js';
+import { failure, type Loose, Registries } from '../../../testing/registries.js';
 
 /** Permissions as `verb subresource namespace/name`. */
 let granted: readonly string[] = [];
@@ -62,15 +61,4 @@ test("updating a device's status requires the associated-node or arbitrary-node 
   assert.match(await failure(patch('reported', { devices: null })), /resourceclaims\/driver/);
   granted = ['arbitrary-node:patch driver default/gpu.example.com'];
   await patch('reported', { devices: null });
-});
-
-test('with the coarse-claim-status legacy behavior, a missing claim status permission only causes a warning', async () => {
-  await create('legacy');
-  granted = [];
-  const annotations = { [legacyAnnotation(coarseClaimStatus)]: 'true' };
-  await client.create(kinds.namespaces, { metadata: { name: legacyNamespace, annotations } });
-  await client.list(kinds.namespaces);
-  const { notes, warnings } = noted();
-  await patch('legacy', { allocation }, { notes });
-  assert.match(warnings.join(), /coarse-claim-status/);
 });

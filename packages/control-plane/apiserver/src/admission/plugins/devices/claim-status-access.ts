@@ -8,10 +8,8 @@ import {
 } from '@flotilla/api';
 import type { Attributes, Authorizer } from '../../../auth/authorizers/authorizer.js';
 import { forbiddenError } from '../../../auth/forbidden.js';
-import { coarseClaimStatus } from '../../../legacy-behaviors.js';
 import type { UserInfo } from '../../../requests/user-info.js';
 import type { AdmissionAttributes, AdmissionPlugin } from '../../admission.js';
-import { allowsLegacy } from '../../allows-legacy.js';
 import { forKind, type TypedRequest } from '../for-kind.js';
 
 type Status = NonNullable<ResourceClaim['status']>;
@@ -33,11 +31,10 @@ export function claimStatusAccess(authorizer: Authorizer): AdmissionPlugin {
     name: 'ClaimStatusAccess',
     on: ['UPDATE status'],
 
-    async validate(request, reads) {
+    async validate(request) {
       const checks = await Promise.all(neededPermissions(request).map((needed) => check(needed, request, authorizer)));
       const errors = checks.flat();
-      if (errors.length === 0 || (await allowsLegacy(request, reads, coarseClaimStatus))) return;
-      throw statusErrors.invalid(request.definition, request.name, errors);
+      if (errors.length > 0) throw statusErrors.invalid(request.definition, request.name, errors);
     },
   });
 }

@@ -1,7 +1,6 @@
 /** The two kinds of user from whom the boundary cannot protect other namespaces. */
 import { confineUsersLabel, podSecurityPolicyOf, type ResourceNames, resourceTypes } from '@flotilla/api';
 import type { Authorizer } from '../../../auth/authorizers/authorizer.js';
-import { confinedOperators, legacyAnnotation, legacyNamespace } from '../../../legacy-behaviors.js';
 import type { AdmissionReads, AdmissionRequest } from '../../admission.js';
 import { isPermitted } from '../permission.js';
 import type { PodSecurityConfig } from '../pod-security/config.js';
@@ -41,15 +40,6 @@ export async function mayRunPrivilegedPods(
   if (namespace === undefined || namespace.metadata.labels?.[confineUsersLabel] === 'true') return false;
   if (podSecurity?.exemptNamespaces.includes(name)) return true;
   return podSecurityPolicyOf(namespace.metadata.labels, podSecurity?.defaults).policy.enforce.level === 'privileged';
-}
-
-/**
- * Whether the cluster confines even a user who may run privileged pods. A cache that lacks this legacy switch, as it
- * may just after an upgrade has set it, would exempt that user, so read the store.
- */
-export async function confinesOperators(reads: AdmissionReads): Promise<boolean> {
-  const system = await reads.live(resourceTypes.namespaces, '', legacyNamespace);
-  return system === undefined || system.metadata.annotations?.[legacyAnnotation(confinedOperators)] === 'true';
 }
 
 async function mayRunPods(

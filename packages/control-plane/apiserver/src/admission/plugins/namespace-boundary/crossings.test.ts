@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { confinedAnnotation, kinds } from '@flotilla/api';
-import { admit, permitting, readsOf, systemNamespace, userNamed } from '../../../testing/admission.js';
+import { admit, permitting, readsOf, userNamed } from '../../../testing/admission.js';
 import { configMap, type Loose, pod } from '../../../testing/registries.js';
 import { confinedEndpoints, namespaceBoundary } from './index.js';
 
@@ -10,7 +10,7 @@ const nodeIp = '192.0.2.10';
 const team = { metadata: { name: 'team', labels: { 'pod-security.kubernetes.io/enforce': 'baseline' } } };
 const operators = { metadata: { name: 'operators' } };
 const cluster = readsOf({
-  namespaces: [systemNamespace(), team, operators],
+  namespaces: [team, operators],
   nodes: [{ metadata: { name: 'n' }, spec: {}, status: { addresses: [{ type: 'InternalIP', address: nodeIp }] } }],
 });
 const gateways = { group: 'gateway.networking.k8s.io', plural: 'gateways', storagePath: 'gateways', namespaced: true };
@@ -105,12 +105,6 @@ test('where privileged pods are allowed, only a user who may run pods is exempt'
     await write({ namespace: 'operators', ...request }, 'create jobs.batch in operators');
     await assert.rejects(write({ namespace: 'operators', ...request }, 'create jobs.batch in team'), refusal);
   }
-});
-
-test('an operator stays confined while kube-system, which has the legacy switch, is missing', async () => {
-  const request = { namespace: 'operators', object: critical };
-  await write(request);
-  await assert.rejects(write(request, '', readsOf({ namespaces: [operators] })), refusal);
 });
 
 describe('the mark of confined endpoints', () => {

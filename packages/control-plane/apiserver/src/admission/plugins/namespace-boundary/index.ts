@@ -10,20 +10,18 @@ import {
   resourceTypes,
 } from '@flotilla/api';
 import type { Authorizer } from '../../../auth/authorizers/authorizer.js';
-import { confinedOperators, keepsLegacy, legacyWarning, trustedNamespaces } from '../../../legacy-behaviors.js';
 import { cachedLists } from '../../../requests/cached-lists.js';
 import { nodesGroup } from '../../../requests/user-info.js';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../admission.js';
-import { allowsLegacy } from '../../allows-legacy.js';
 import type { PodSecurityConfig } from '../pod-security/config.js';
 import { admissionDenied } from '../rejection.js';
-import { confinesOperators, isClusterWide, mayRunPrivilegedPods } from './access.js';
+import { isClusterWide, mayRunPrivilegedPods } from './access.js';
 import { changesApiService, crossingOf } from './crossings.js';
 
 /**
  * Keeps a user whose permission covers only some namespaces from taking or reaching what belongs to the others.
  * A user with the same permission in all namespaces could change their objects anyway, and is not restricted.
- * Nor is one who may run privileged pods, as most operators may in their own namespace, once an upgraded cluster opts in.
+ * Nor is one who may run privileged pods, as most operators may in their own namespace.
  * `namespace-boundary.test.ts` lists every field that can name something outside a namespace.
  */
 export function namespaceBoundary(authorizer: Authorizer, podSecurity?: PodSecurityConfig): AdmissionPlugin {
@@ -45,13 +43,8 @@ export function namespaceBoundary(authorizer: Authorizer, podSecurity?: PodSecur
       if (crossing === undefined || (await isClusterWide(request, authorizer))) return;
 
       // No operator needs to change the API's Service, so that rule stays to prevent accidents.
-      const canBeExempt = !changesApiService(request) && (await mayRunPrivilegedPods(request, reads, authorizer, podSecurity));
-      if (canBeExempt && !(await confinesOperators(reads))) return;
-
-      const remedy = canBeExempt ? `. That rule applies only because ${legacyWarning(confinedOperators)}` : '';
-      const message = `only a user with access to all namespaces may ${crossing}${remedy}`;
-      if (!(await allowsLegacy(request, reads, trustedNamespaces))) throw admissionDenied(request, message);
-      request.notes?.warn(`without that behavior, ${message}`);
+      const isExempt = !changesApiService(request) && (await mayRunPrivilegedPods(request, reads, authorizer, podSecurity));
+      if (!isExempt) throw admissionDenied(request, `only a user with access to all namespaces may ${crossing}`);
     },
   };
 }
@@ -71,13 +64,11 @@ export function confinedEndpoints(authorizer: Authorizer, podSecurity?: PodSecur
       const { object = {}, old } = request;
       const isUnrestricted =
         (await isClusterWide(request, authorizer)) ||
-        (addsAddress(request) &&
-          (await mayRunPrivilegedPods(request, reads, authorizer, podSecurity)) &&
-          !(await confinesOperators(reads)));
+        (addsAddress(request) && (await mayRunPrivilegedPods(request, reads, authorizer, podSecurity)));
 
       if (isUnrestricted) {
         if (isMarked(object) && addsAddress(request)) delete object.metadata?.annotations?.[confinedAnnotation];
-      } else if (isMarked(old) || (addsAddress(request) && !(await keepsLegacy(reads, trustedNamespaces)))) {
+      } else if (isMarked(old) || addsAddress(request)) {
         object.metadata ??= {};
         object.metadata.annotations = { ...object.metadata.annotations, [confinedAnnotation]: 'true' };
       }

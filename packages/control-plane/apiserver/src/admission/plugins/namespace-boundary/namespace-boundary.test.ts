@@ -349,22 +349,6 @@ describe('in a namespace that allows privileged pods', () => {
     assert.equal((await accepted(reporter, slice(ips.ownPod))).json.metadata.annotations[confinedAnnotation], 'true');
   });
 
-  test('an upgraded cluster confines the user until it opts in, and the refusal says how', async () => {
-    const annotation = 'legacy.flotilla.local/confined-operators';
-    const setSwitch = (value: string | null) =>
-      store(['PATCH', '/api/v1/namespaces/kube-system', { metadata: { annotations: { [annotation]: value } } }]);
-    await setSwitch('true');
-    for (const [title, write] of Object.entries(administratorOnly)) {
-      const { message } = (await send(owner, write)).json;
-      assert.match(message, refusal, title);
-      const optingInHelps = !write[1].includes('/namespaces/default/');
-      assert.equal(message.endsWith(`kubectl annotate namespace kube-system ${annotation}-`), optingInHelps, title);
-    }
-    assert.equal((await accepted(owner, slice(ips.ownPod))).json.metadata.annotations[confinedAnnotation], 'true');
-    await setSwitch(null);
-    await accepted(owner, pinning);
-  });
-
   test('a stricter level applies to the next request', async () => {
     await setLevel('privileged');
     await accepted(user, pinning);

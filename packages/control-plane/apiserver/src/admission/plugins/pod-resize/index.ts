@@ -9,9 +9,7 @@ import {
   resourceTypes,
   StatusError,
 } from '@flotilla/api';
-import { infeasibleResize } from '../../../legacy-behaviors.js';
 import type { AdmissionPlugin } from '../../admission.js';
-import { allowsLegacy } from '../../allows-legacy.js';
 import { forKind } from '../for-kind.js';
 import { admissionDenied } from '../rejection.js';
 import { getObject } from '../typed-reads.js';
@@ -34,7 +32,7 @@ export function podResizeValidator(): AdmissionPlugin {
       if (name === '' || pod.metadata.generation === request.old.metadata.generation) return;
       const node = await getObject(reads, resourceTypes.nodes, '', name);
       const problem: Problem | undefined = node === undefined ? { message: `node "${name}" not found` } : problemOf(pod, node);
-      if (problem === undefined || (await allowsLegacy(request, reads, infeasibleResize))) return;
+      if (problem === undefined) return;
       const { code, reason, message, details } = admissionDenied(request, problem.message);
       throw new StatusError(code, reason, message, { ...details, ...(problem.cause && { causes: [{ reason: problem.cause }] }) });
     },

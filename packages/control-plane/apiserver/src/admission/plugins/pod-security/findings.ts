@@ -5,13 +5,13 @@ import {
   type Namespace,
   type PodParts,
   type PodSecurityPolicy,
+  podPartsOf,
   podSecurityPolicyOf,
   podSecurityViolations,
   sameLevelVersion,
   violationDetails,
 } from '@flotilla/api';
 import type { AdmissionRequest } from '../../admission.js';
-import { podPartsOf } from '../pod-templates.js';
 import type { PodSecurityConfig } from './config.js';
 import { type Mode, modes } from './modes.js';
 import { runsSomethingNew } from './pod-update.js';

@@ -1,8 +1,7 @@
-import { levelVersionText, resourceTypes, type StatusError, statusErrors } from '@flotilla/api';
+import { levelVersionText, podTemplateResources, resourceTypes, type StatusError, statusErrors } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../admission.js';
 import type { PodSecurityMetrics } from '../../pod-security-metrics.js';
-import { podTemplateResources } from '../pod-templates.js';
 import { admissionDenied } from '../rejection.js';
 import { getObject, listCached } from '../typed-reads.js';
 import type { PodSecurityConfig } from './config.js';

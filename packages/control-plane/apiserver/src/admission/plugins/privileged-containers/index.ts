@@ -1,6 +1,5 @@
-import { forbidden, type PodParts, statusErrors } from '@flotilla/api';
+import { forbidden, type PodParts, podPartsOf, podSpecPath, podTemplateResources, statusErrors } from '@flotilla/api';
 import type { AdmissionPlugin } from '../../admission.js';
-import { podPartsOf, podSpecPath, podTemplateResources } from '../pod-templates.js';
 
 const lists = ['containers', 'initContainers', 'ephemeralContainers'] as const;
 

@@ -15,8 +15,6 @@ interface Grant {
   readonly isUnbounded: boolean;
   /** The permission that lets a user hand out these rules without holding them. */
   readonly waiver: Permission;
-  /** A waiver that counts only in a cluster with the legacy behavior `namedEscalate`. */
-  readonly legacyWaiver?: Permission;
 }
 
 export function grantOf(request: AdmissionRequest): Grant {
@@ -34,7 +32,7 @@ function grantOfRole({ definition, operation, isNamedInUrl, namespace, name, obj
   const escalate = { ...inRbac, verb: 'escalate', resource: definition.plural, namespace, name };
   // As for the verb `create`, only a name in the URL counts, and a POST has none.
   const isPost = operation === 'CREATE' && isNamedInUrl !== true;
-  return isPost ? { ...contents, waiver: { ...escalate, name: '' }, legacyWaiver: escalate } : { ...contents, waiver: escalate };
+  return { ...contents, waiver: isPost ? { ...escalate, name: '' } : escalate };
 }
 
 function grantOfBinding({ definition, namespace, object }: AdmissionRequest): Grant {

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { kinds } from '@flotilla/api';
-import { namedEscalate } from '../../../legacy-behaviors.js';
-import { admit, permitting, readsOf, systemNamespace, userNamed } from '../../../testing/admission.js';
+import { admit, permitting, readsOf, userNamed } from '../../../testing/admission.js';
 import type { Loose } from '../../../testing/registries.js';
 import { rbacEscalation } from './index.js';
 
@@ -32,8 +31,8 @@ const policy = {
 const aggregated = { metadata: { name: 'reader' }, aggregationRule: { clusterRoleSelectors: [{ matchLabels: { a: 'b' } }] } };
 const notHeld = /not currently held/;
 
-function write(request: Loose, permission = '', system = systemNamespace()) {
-  const reads = readsOf({ ...policy, namespaces: [system] });
+function write(request: Loose, permission = '') {
+  const reads = readsOf(policy);
   return admit(rbacEscalation(permitting(permission)), { definition: kinds.roles, ...request }, reads);
 }
 
@@ -66,21 +65,6 @@ test('`escalate` for one name applies only to requests that have the name in the
   await write({ object, isNamedInUrl: true }, named);
   await assert.rejects(write({ object }, named), notHeld);
   await write({ object }, 'escalate roles.rbac.authorization.k8s.io in team');
-});
-
-test('an upgraded cluster applies `escalate` for one name to a POST, and warns if the role needs it', async () => {
-  const warningsOn = async (request: Loose, permission?: string) =>
-    (await write(request, permission, systemNamespace(namedEscalate))).warnings.length;
-  assert.equal(await warningsOn({ object: role('secrets') }, 'escalate roles.rbac.authorization.k8s.io reader in team'), 1);
-  assert.equal(
-    await warningsOn(
-      { object: aggregated, definition: kinds.clusterRoles },
-      'escalate clusterroles.rbac.authorization.k8s.io reader',
-    ),
-    1,
-  );
-  assert.equal(await warningsOn({ object: role('pods') }, 'escalate roles.rbac.authorization.k8s.io reader in team'), 0);
-  await assert.rejects(warningsOn({ object: role('secrets') }), notHeld);
 });
 
 test('only a cluster administrator may add or remove an aggregation rule', async () => {

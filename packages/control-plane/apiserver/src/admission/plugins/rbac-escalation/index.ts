@@ -1,10 +1,8 @@
 import { equalJson, type KubernetesObject } from '@flotilla/api';
 import type { Authorizer, PolicyRule, RuleSet } from '../../../auth/authorizers/authorizer.js';
 import { describeRules, missingRules, quotedList } from '../../../auth/authorizers/rbac/covers.js';
-import { namedEscalate } from '../../../legacy-behaviors.js';
 import { systemMasters, type UserInfo } from '../../../requests/user-info.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../../admission.js';
-import { allowsLegacy } from '../../allows-legacy.js';
 import { isPermitted } from '../permission.js';
 import { admissionDenied } from '../rejection.js';
 import { grantOf, rbacGroup } from './grant.js';
@@ -41,11 +39,7 @@ export function rbacEscalation(authorizer: Authorizer): AdmissionPlugin {
       if (problem === undefined && grant.isUnbounded && missingRules(held.rules, everything).length > 0) {
         problem = 'must have cluster-admin privileges to use the aggregationRule';
       }
-      if (problem === undefined) return;
-
-      const hasLegacyWaiver = grant.legacyWaiver !== undefined && (await isPermitted(grant.legacyWaiver, user, authorizer));
-      if (hasLegacyWaiver && (await allowsLegacy(request, reads, namedEscalate))) return;
-      throw admissionDenied(request, problem);
+      if (problem !== undefined) throw admissionDenied(request, problem);
     },
   };
 }

@@ -1,5 +1,5 @@
+import { podPartsOf, podSpecPath, podTemplateResources } from '@flotilla/api';
 import type { AdmissionPlugin } from '../../admission.js';
-import { podPartsOf, podSpecPath, podTemplateResources } from '../pod-templates.js';
 import { networkAddOnWarnings } from './network-add-on.js';
 
 /** Warns the client that creates an object for a feature which the API accepts and nothing implements. */

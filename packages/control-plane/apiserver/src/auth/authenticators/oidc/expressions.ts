@@ -65,10 +65,8 @@ export function enforceValidationRules(what: string, rules: readonly ValidationR
 
 function evaluate(what: string, program: Program, input: object): Value {
   const variable = celValue(input);
-  // Tolerate what Kubernetes' CEL would reject. An error could lock out the administrators who must correct the expression.
-  const tolerates = () => true;
   try {
-    return program.evaluate(() => variable, undefined, undefined, tolerates);
+    return program.evaluate(() => variable);
   } catch (error) {
     throw rejection(what, errorMessage(error));
   }

@@ -44,13 +44,11 @@ export function matchesConditions(conditions: readonly Program[], attributes: At
   if (conditions.length === 0) return true;
   const request = adapt(requestOf(attributes), requestType);
   const variables = (name: string) => (name === 'request' ? request : undefined);
-  // Tolerate what Kubernetes' CEL would reject. An error could lock out the administrators who must correct the condition.
-  const tolerates = () => true;
 
   const errors: unknown[] = [];
   for (const condition of conditions) {
     try {
-      if (condition.evaluate(variables, undefined, undefined, tolerates) === false) return false;
+      if (condition.evaluate(variables) === false) return false;
     } catch (error) {
       errors.push(error);
     }

@@ -1,15 +1,18 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { customDefinition, type Definition, kinds, strictErrors } from '@flotilla/api';
-import { ruleCheck } from '../../../crd/check-rules.js';
-import { cronTabs } from '../../../testing/custom-resources.js';
-import { failure, type Loose, noted, pod, Registries } from '../../../testing/registries.js';
+import { defined } from '@flotilla/base';
+import { ruleCheck } from '../crd/check-rules.js';
+import { servedDefinitions } from '../crd/served-definitions.js';
+import { cronTabs } from '../testing/custom-resources.js';
+import { failure, type Loose, noted, pod, Registries } from '../testing/registries.js';
+import { storeUnvalidated } from '../testing/store-unvalidated.js';
 
 async function open(t: TestContext) {
   const registries = new Registries(1, undefined, undefined, undefined, undefined, ['ServiceAccount', 'Priority']);
   t.after(() => registries.close());
   await registries.at().namespace();
-  return registries.at();
+  return registries;
 }
 
 const jobTemplate = { spec: { template: { spec: { ...pod('x').spec, restartPolicy: 'Never' } } } };
@@ -52,18 +55,11 @@ const cases: readonly (readonly [Definition<Loose>, Loose, RegExp])[] = [
 ];
 
 for (const [kind, body, message] of cases) {
-  test(`an invalid ${kind.kind} gets a warning until the opt-in, and can then still be updated and deleted`, async (t) => {
-    const client = await open(t);
+  test(`an invalid ${kind.kind} is rejected, but a stored one can be updated and deleted`, async (t) => {
+    const registries = await open(t);
+    const client = registries.at();
     const named = (name: string) => ({ ...body, metadata: { ...body.metadata, name } });
-    await client.create(kinds.namespaces, {
-      metadata: { name: 'kube-system', annotations: { 'legacy.flotilla.local/lenient-validation': 'true' } },
-    });
-    await client.list(kinds.namespaces);
-    const { notes, warnings } = noted();
-    await client.create(kind, named('old'), { notes });
-    assert.match(warnings.join(), message);
-    await client.patch(kinds.namespaces, 'kube-system', { metadata: { annotations: null } });
-    await client.list(kinds.namespaces);
+    await storeUnvalidated(registries, kind, named('old'));
     assert.match(await failure(client.create(kind, named('new'))), message);
     await client.patch(kind, 'old', { metadata: { finalizers: ['example.com/hold'] } });
     await client.delete(kind, 'old');
@@ -81,18 +77,36 @@ test('a stored CRD rule that does not compile rejects new values, but not unchan
       .map(({ message }) => message)
       .join();
   assert.match(errors({ spec: 1 }), /rule compile error/);
-  assert.match(errors({ spec: 2 }, { spec: 1 }), /rule compile error/);
-  assert.deepEqual([errors({}), errors({ spec: 1, metadata: {} }, { spec: 1 })], ['', '']);
+  assert.match(errors({ spec: 2 }, { metadata: {}, spec: 1 }), /rule compile error/);
+  assert.deepEqual([errors({}), errors({ spec: 1, metadata: {} }, { metadata: {}, spec: 1 })], ['', '']);
+});
+
+test('a stored CRD whose rule does not compile can be updated, but not given another such rule', async (t) => {
+  const registries = await open(t);
+  const crds = defined(
+    servedDefinitions.find(({ kind }) => kind === 'CustomResourceDefinition'),
+    'CRDs are served',
+  );
+  const withRule = (rule: string) => {
+    const crd = cronTabs();
+    crd.spec.versions[0].schema.openAPIV3Schema.properties.spec['x-kubernetes-validations'] = [{ rule }];
+    return crd;
+  };
+  const stored = withRule('uint(-0.5) == 0u');
+  await storeUnvalidated(registries, crds, stored);
+  const patch = (body: object) => registries.at().patch(crds, stored.metadata.name, body);
+  assert.deepEqual((await patch({ metadata: { labels: { a: 'b' } } })).metadata.labels, { a: 'b' });
+  assert.match(await failure(patch({ spec: withRule('uint(-1.5) == 0u').spec })), /^422.*overflow/);
 });
 
 test('a system PriorityClass cannot be deleted while the Priority plugin is disabled', async (t) => {
-  const client = await open(t);
+  const client = (await open(t)).at();
   await client.create(kinds.priorityClasses, { metadata: { name: 'system-cluster-critical' }, value: 2_000_000_000 });
   assert.match(await failure(client.delete(kinds.priorityClasses, 'system-cluster-critical')), /^403/);
 });
 
 test('a pod gets warnings for an AppArmor annotation, and for a non-canonical IP in its status', async (t) => {
-  const client = await open(t);
+  const client = (await open(t)).at();
   const { notes, warnings } = noted();
   const annotations = { 'container.apparmor.security.beta.kubernetes.io/main': 'runtime/default' };
   await client.create(kinds.pods, pod('p', { metadata: { annotations } }), { notes });

@@ -1,8 +1,9 @@
-import { cidrAmbiguity, ipAmbiguity, isRecord } from '@flotilla/api';
-import { podSpecPath, podTemplateResources } from '../pod-templates.js';
+import { isRecord } from '../json.js';
+import { podSpecPath, podTemplateResources } from '../pods/pod-templates.js';
+import { cidrAmbiguity, ipAmbiguity } from './strict-ip.js';
 
 /** An IP or CIDR field that predates strict IP validation. */
-export interface AddressField {
+interface AddressField {
   /** The field path, such as `spec.hostAliases[].ip`, where `[]` means every item of a list. */
   readonly path: string;
   /** Returns why programs could parse this IP or CIDR differently, or undefined if it is unambiguous. */

@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { kinds } from '@flotilla/api';
-import { legacyAnnotation, legacyNamespace, resizeAddsResources } from '../../../legacy-behaviors.js';
-import { failure, Registries } from '../../../testing/registries.js';
+import { failure, Registries } from '../testing/registries.js';
 
-test('a resize that adds a resource other than CPU or memory is rejected, unless an upgraded cluster retains that legacy behavior', async (t) => {
+test('a resize that adds a resource other than CPU or memory is rejected', async (t) => {
   const registries = new Registries();
   t.after(() => registries.close());
   const client = registries.at();
@@ -26,10 +25,4 @@ test('a resize that adds a resource other than CPU or memory is rejected, unless
   );
   const memory = other({ memory: '1Gi' });
   assert.deepEqual((await resize(memory)).spec.containers[1].resources.limits, { memory: '1Gi' });
-
-  const annotations = { [legacyAnnotation(resizeAddsResources)]: 'true' };
-  await client.create(kinds.namespaces, { metadata: { name: legacyNamespace, annotations } });
-  await client.list(kinds.namespaces);
-  const resized = await resize({ ...memory, initContainers: [container('init', { limits: storage })] });
-  assert.deepEqual(resized.spec.initContainers[0].resources.limits, storage);
 });

@@ -1,4 +1,4 @@
-import type { PodParts } from '@flotilla/api';
+import type { PodParts } from '../pod-security/fields.js';
 
 interface Templated {
   readonly template?: PodParts;
