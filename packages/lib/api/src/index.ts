@@ -353,6 +353,7 @@ export {
   qualifiedNameProblems,
 } from './validation/names.js';
 export { validateAnnotations, validateLabels } from './validation/object-meta.js';
+export { ipAmbiguity } from './validation/strict-ip.js';
 export { compareVersions } from './values/compare-versions.js';
 export { goDurationText, parseGoDuration } from './values/go-duration.js';
 export { goEscapes, goJson, goQuoted } from './values/go-quoted.js';

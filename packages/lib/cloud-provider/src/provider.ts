@@ -49,13 +49,9 @@ export type Assignment =
 export interface LoadBalancers {
   /**
    * Brings the load balancers in line with all Services of the cluster.
-   * @param trustsNamespaces whether the Services of different namespaces may share an address unasked
    * @returns the changes, by `namespace/name`
    */
-  sync(
-    services: readonly Persisted<Service>[],
-    trustsNamespaces?: () => Promise<boolean>,
-  ): Promise<ReadonlyMap<string, Assignment>>;
+  sync(services: readonly Persisted<Service>[]): Promise<ReadonlyMap<string, Assignment>>;
   /** Runs the load balancers' background work, such as announcing addresses, while this process is the elected leader. */
   run(signal: AbortSignal): Promise<void>;
 }

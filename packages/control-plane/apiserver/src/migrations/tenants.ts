@@ -4,11 +4,11 @@ import {
   confineUsersLabel,
   type KubernetesObject,
   type Namespace,
+  podPartsOf,
   podSecurityPolicyOf,
   podSecurityViolations,
   type RoleBinding,
 } from '@flotilla/api';
-import { podPartsOf } from '../admission/plugins/pod-templates.js';
 import type { Migration, MigrationContext } from './migration.js';
 import { type StoredObjects, withLabel } from './stored-objects.js';
 

@@ -1,4 +1,4 @@
-import { equalJson, hasReason, type Persisted, resourceTypes, type Service, trustedNamespacesAnnotation } from '@flotilla/api';
+import { equalJson, hasReason, type Persisted, resourceTypes, type Service } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { keyOf } from '@flotilla/client';
 import { combineRunnables, done, type ManagerContext, type Runnable, tryEach } from '@flotilla/controller-kit';
@@ -10,7 +10,7 @@ const everything = 'all';
 
 /** Gives the provider all Services whenever a LoadBalancer Service changes, and writes the resulting statuses and events. */
 export function startServiceController(context: ManagerContext, loadBalancers: LoadBalancers): Runnable {
-  const { client, informers, recorder, newController } = context;
+  const { informers, recorder, newController } = context;
   const services = informers.informer(resourceTypes.services);
   const events = recorder('service-controller');
   const ifLoadBalancer = ({ spec, status }: Service) =>
@@ -32,29 +32,14 @@ export function startServiceController(context: ManagerContext, loadBalancers: L
     if (ingress.length > 0) events.normal(service, 'EnsuredLoadBalancer', 'Ensured load balancer');
   };
 
-  const trustsNamespaces = async (signal: AbortSignal) => {
-    try {
-      const { metadata } = await client.resource(resourceTypes.namespaces).get('kube-system', { signal });
-      return metadata.annotations?.[trustedNamespacesAnnotation] === 'true';
-    } catch (error) {
-      if (!hasReason(error, 'Forbidden', 'NotFound')) throw error;
-      // Only the role of an earlier release lacks this permission, so the cluster is an upgraded one.
-      return hasReason(error, 'Forbidden');
-    }
-  };
-
   const reconcile = async (_key: string, signal: AbortSignal) => {
     // Keep the Services as the provider saw them, so that the status update fails with a conflict if a
     // Service has changed since.
     const seen = new Map(services.list().map((service) => [keyOf(service), service]));
-    await tryEach(
-      await loadBalancers.sync([...seen.values()], () => trustsNamespaces(signal)),
-      signal,
-      async ([key, assignment]) => {
-        const service = seen.get(key);
-        if (service !== undefined) await record(service, assignment, signal);
-      },
-    );
+    await tryEach(await loadBalancers.sync([...seen.values()]), signal, async ([key, assignment]) => {
+      const service = seen.get(key);
+      if (service !== undefined) await record(service, assignment, signal);
+    });
     return done;
   };
   return combineRunnables(

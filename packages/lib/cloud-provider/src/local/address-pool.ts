@@ -25,16 +25,13 @@ export class AddressPool implements LoadBalancers {
     this.#announcer = announcer;
   }
 
-  async sync(
-    services: readonly Persisted<Service>[],
-    trustsNamespaces = async () => false,
-  ): Promise<ReadonlyMap<string, Assignment>> {
+  async sync(services: readonly Persisted<Service>[]): Promise<ReadonlyMap<string, Assignment>> {
     const changes = new Map<string, Assignment>();
     const portsOf = ({ spec }: Service) => (spec.ports ?? []).map(portKey);
     const isUnchanged = (service: Persisted<Service>) =>
       portsOf(service).every((port) => this.#held.get(service.metadata.uid)?.has(port));
     // Loopback addresses stand for the machine of a local cluster, whose ports all namespaces share, like those of nodes.
-    const isShared = this.#pool.every((address) => address.startsWith('127.')) || (await trustsNamespaces());
+    const isShared = this.#pool.every((address) => address.startsWith('127.'));
     for (const [key, change] of planAddresses(services, this.#pool, isUnchanged, isShared))
       changes.set(
         key,

@@ -70,7 +70,7 @@ test('a Service gets a pool address of each of its families that the pool has', 
   assert.equal(assigned({ ipFamilies: ['IPv6'] }, ['127.0.0.9']), '127.0.0.9');
 });
 
-test("a Service gets another namespace's address only by name, or where namespaces are trusted", () => {
+test("a Service gets another namespace's address only by name, or from a shared pool", () => {
   const site = service('site', [80], {}, '192.0.2.1');
   const guest = (more = {}, ip?: string) => {
     const own = service('guest', [443], more, ip);
@@ -80,6 +80,6 @@ test("a Service gets another namespace's address only by name, or where namespac
   assert.deepEqual(plan(site, service('full', [80], {}, '192.0.2.2'), guest()), { guest: 'none' });
   assert.deepEqual(plan(site, guest({ loadBalancerIP: '192.0.2.1' })), { guest: '192.0.2.1' });
   assert.deepEqual(plan(site, guest({}, '192.0.2.1')), {}, 'an existing assignment is kept');
-  const trusted = planAddresses([site, guest()], pool, undefined, true);
-  assert.deepEqual(trusted.get('m/guest'), { ingress: [{ ip: '192.0.2.1', ipMode: 'VIP' }] });
+  const shared = planAddresses([site, guest()], pool, undefined, true);
+  assert.deepEqual(shared.get('m/guest'), { ingress: [{ ip: '192.0.2.1', ipMode: 'VIP' }] });
 });
