@@ -3,7 +3,7 @@ import { type Finding, finding } from '../finding.js';
 import { conditionOf, type View } from '../view.js';
 
 const namespace = 'kube-system';
-const { nodeLabel, legacyAnnotation } = gatewayIdentity;
+const { nodeLabel } = gatewayIdentity;
 
 /** Reports the Nodes that have the gateway's label, but no gateway that gets traffic. */
 export function gatewayProblems(view: View): readonly Finding[] {
@@ -13,7 +13,6 @@ export function gatewayProblems(view: View): readonly Finding[] {
   const slice = labelled.length > 0 && view.get(resourceTypes.endpointSlices, namespace, 'gateway');
   if (!slice) return [];
 
-  const isFixed = view.get(resourceTypes.namespaces, undefined, namespace)?.metadata.annotations?.[legacyAnnotation] === 'true';
   return labelled.flatMap((node) => {
     const { name } = node.metadata;
     // The node's own finding explains this.
@@ -30,16 +29,11 @@ export function gatewayProblems(view: View): readonly Finding[] {
         command: 'flotilla status',
       });
 
-    const advice = isFixed
-      ? {
-          fix: 'This upgraded cluster keeps its gateways in place. Opt in to giving TLS Secrets to the labelled nodes.',
-          command: `kubectl annotate namespace ${namespace} ${legacyAnnotation}-`,
-        }
-      : { fix: 'That node and all control planes must run Flotilla 0.5 or later.', command: 'flotilla upgrade plan' };
     return finding(node, {
       reason: 'GatewayNotPlaced',
       cause: `Node ${name} has the label ${nodeLabel}, but runs no gateway`,
-      ...advice,
+      fix: "That node needs Flotilla's kubelet and an IPv4 InternalIP.",
+      command: `kubectl get node ${name} -o wide`,
     });
   });
 }

@@ -7,6 +7,4 @@ export const gatewayIdentity = {
   role: 'flotilla:node-gateway',
   /** Chooses the Nodes that run a gateway. NodeRestriction keeps a node from labelling itself. */
   nodeLabel: 'node-role.kubernetes.io/gateway',
-  /** The annotation of the Namespace kube-system that keeps the gateways of an upgraded cluster where they were. */
-  legacyAnnotation: 'legacy.flotilla.local/fixed-gateways',
 } as const;

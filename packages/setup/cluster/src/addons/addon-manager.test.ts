@@ -204,7 +204,7 @@ test("the built-in DNS endpoints are removed while kube-dns selects the user's p
   await isGone('kube-dns-x');
 });
 
-test('on upgraded machines, DNS runs on nodes, and gateways and their Secrets after the opt-in', async (t) => {
+test('on machines, DNS runs on nodes, and gateways and their Secrets follow the label', async (t) => {
   const settings = { controlPlaneEndpoint: '10.0.0.1:6443', podSubnet: '10.244.0.0/16', serviceSubnet: '10.96.0.0/16' };
   const machine: Machine = {
     host: { name: 'cp1', address: '10.0.0.1' },
@@ -234,21 +234,11 @@ test('on upgraded machines, DNS runs on nodes, and gateways and their Secrets af
     await create({ apiVersion: 'v1', kind: 'Node', metadata: { name: `h${host}`, labels } });
     await report(host, version);
   }
-  const { role, legacyAnnotation, user } = gatewayIdentity;
-  await create({
-    apiVersion: 'v1',
-    kind: 'Namespace',
-    metadata: { name: namespace, annotations: { [legacyAnnotation]: 'true' } },
-  });
-  await create({
-    apiVersion: 'rbac.authorization.k8s.io/v1',
-    kind: 'ClusterRoleBinding',
-    metadata: { name: 'flotilla:gateway' },
-    roleRef: { kind: 'ClusterRole', name: 'flotilla:gateway' },
-  });
+  const { role, nodeLabel, user } = gatewayIdentity;
+  const label = (value: string | null) => nodes.patch('h2', { metadata: { labels: { [nodeLabel]: value } } }, { type: 'merge' });
+  await label('');
   const spec = { ingressClassName: 'flotilla', rules: [{ host: 'web' }], tls: [{ secretName: 'site' }] };
   await create({ apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', metadata: { name: 'web' }, spec });
-  const legacyBinding = () => client.resource(resourceTypes.clusterRoleBindings).get('flotilla:gateway');
   const grantedTo = (...names: readonly string[]) =>
     eventually(`the Secret is granted to ${names}`, async () => {
       const { subjects } = await client.resource(resourceTypes.roleBindings).get(role, { namespace: 'default' });
@@ -259,14 +249,12 @@ test('on upgraded machines, DNS runs on nodes, and gateways and their Secrets af
     });
   addManager();
   await becomes(['10.0.0.2', '10.0.0.4', '10.0.0.5']);
-  await becomes(['10.0.0.1', '10.0.0.2'], 'gateway');
+  await becomes(['10.0.0.2'], 'gateway');
   await grantedTo('h2');
-  await legacyBinding();
 
-  await client.resource(resourceTypes.namespaces).patch(namespace, { metadata: { annotations: null } }, { type: 'merge' });
+  await label(null);
   await becomes(['10.0.0.4', '10.0.0.5'], 'gateway');
   await grantedTo('h4', 'h5');
-  await eventually('the former user loses its permissions', () => assert.rejects(legacyBinding(), /not found/));
   await nodes.delete('h4');
   await grantedTo('h2', 'h5');
   await client.resource(resourceTypes.ingresses).delete('web', { namespace: 'default' });

@@ -12,8 +12,6 @@ const apiVersion = `${apiGroup}/v1`;
 const { role: name } = gatewayIdentity;
 /** The Role of the gateway's manifest for its ConfigMaps. */
 const settingsRole = 'flotilla:gateway-settings';
-/** The binding that let the gateways of releases up to 0.4 read every Secret. */
-const legacyBinding = 'flotilla:gateway';
 
 interface RbacObject extends KubernetesObject {
   readonly rules?: readonly PolicyRule[];
@@ -44,10 +42,9 @@ export function gatewayAccess(
   const owned = ['Role', 'RoleBinding', 'ClusterRoleBinding']
     .map((kind) => named(kind, name))
     .concat(named('RoleBinding', settingsRole));
-  const legacy = named('ClusterRoleBinding', legacyBinding);
   const ingresses = informers.informer(resourceTypes.ingresses);
   const classes = informers.informer(resourceTypes.ingressClasses);
-  for (const informer of [...owned, legacy, ingresses, classes]) informer.addHandler(handler);
+  for (const informer of [...owned, ingresses, classes]) informer.addHandler(handler);
   placement.onChange(wakeup.wake);
 
   const custom = new Map(
@@ -61,9 +58,7 @@ export function gatewayAccess(
   /** The last error of each object, so that it is logged once. */
   let failures = new Map<string, string>();
   const sync = async (nodes: readonly string[], signal: AbortSignal) => {
-    // Fixed gateways still need the legacy binding. Otherwise it is deleted, like any managed object that is not wanted.
-    const managed = placement.hasFixedGateways() ? owned : [...owned, legacy];
-    const existing = managed.flatMap((informer) => informer.list());
+    const existing = owned.flatMap((informer) => informer.list());
 
     // Revoke nothing while the references of a kind are unknown.
     const areAllKindsSynced = [...custom.values()].every(({ hasSynced }) => hasSynced);
@@ -93,7 +88,7 @@ export function gatewayAccess(
       while (!signal.aborted) {
         await sleepUnlessAborted(clock, accessSettleMs, signal);
         const nodes = placement.membersOf('gateway').flatMap((member) => member.name ?? []);
-        const currentPlacement = JSON.stringify([nodes.sort(), placement.hasFixedGateways()]);
+        const currentPlacement = JSON.stringify(nodes.sort());
         if (isStale || currentPlacement !== syncedPlacement) {
           isStale = false;
           syncedPlacement = currentPlacement;

@@ -1,6 +1,5 @@
 import { isIPv4 } from 'node:net';
 import {
-  gatewayIdentity,
   internalAddresses,
   isControlPlane as isLabelledControlPlane,
   isReady,
@@ -23,8 +22,6 @@ import type { Member } from './endpoint-objects.js';
 export interface Placement {
   isEnabled(name: AddonName): boolean;
   membersOf(name: AddonName): readonly Member[];
-  /** Whether the gateways stay where an earlier release ran them, and that release's identity keeps its permissions. */
-  hasFixedGateways(): boolean;
   dnsPort(): number;
   /** Calls the listener when an object changes on which the placement depends. */
   onChange(listener: () => void): void;
@@ -42,21 +39,17 @@ interface Hosts {
 }
 
 export function watchPlacement(hosts: Hosts, informers: InformerFactory, clock: Clock): Placement {
-  const namespaces = informers.informer(resourceTypes.namespaces, { fieldSelector: `metadata.name=${addonNamespace}` });
   const slices = informers.informer(resourceTypes.endpointSlices, { namespace: addonNamespace });
-  const hasFixedGateways = () => namespaces.list()[0]?.metadata.annotations?.[gatewayIdentity.legacyAnnotation] === 'true';
   return {
     isEnabled: hosts.isEnabled,
-    hasFixedGateways,
     dnsPort: hosts.dnsPort,
     onChange(listener) {
-      for (const informer of [namespaces, slices, informers.informer(resourceTypes.nodes)])
+      for (const informer of [slices, informers.informer(resourceTypes.nodes)])
         informer.addHandler({ added: listener, updated: listener, deleted: listener });
       hosts.onChange?.(listener);
     },
     membersOf(name) {
       if (!hosts.isEnabled(name)) return [];
-      if (name === 'gateway' && hasFixedGateways()) return hosts.fixed(name);
       if (name === 'gateway') return gatewayNodes(hosts.candidates(), slices.get(`${addonNamespace}/gateway`), clock.wallMs());
 
       // A slice has one DNS port. A node that is still on another port is omitted, and uses the other nodes' DNS servers.
