@@ -14,7 +14,7 @@ export async function finishMigration(
   let upgradedMinutes = 0;
   while (!signal.aborted) {
     try {
-      const { record, objects, save } = await readProgress(store, prefix);
+      const { record, objects, save } = await readProgress(store, prefix, log);
       if (record === undefined || record.isFinished) return;
 
       const isUpgraded = !(await objects.list<Node>('minions')).some(readsSwitches);

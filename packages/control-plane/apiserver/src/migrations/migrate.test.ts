@@ -146,6 +146,19 @@ test('a cluster without switches changes only in that its nodes keep serving sit
   assert.deepEqual(await cluster.labels('minions/cp1'), { ...controlPlane, 'flotilla.local/gateway-ipv6': 'true' });
 });
 
+test('a damaged or undecryptable object harms only itself', async (t) => {
+  const cluster = await oldCluster(t);
+  const damaged = {
+    'persistentvolumes/cut': '{"kind":"Any","metadata":{"name":',
+    'persistentvolumes/sealed': 'k8s:enc:secretbox:v1:lost:',
+    'configmaps/kube-system/flotilla-gateway': 'text',
+  };
+  for (const [path, value] of Object.entries(damaged))
+    await cluster.store.put({ key: keyBytes(`/registry/${path}`), value: keyBytes(value) });
+  assert.equal((await cluster.start()).isFinished, true);
+  assert.equal((await cluster.get('persistentvolumes/share')).spec.persistentVolumeReclaimPolicy, 'Retain');
+});
+
 test('a volume that failed for want of recycling is released, with its data', async (t) => {
   const cluster = await oldCluster(t);
   await cluster.put('persistentvolumes/share', { ...recycled, status: { phase: 'Failed', message: 'No recycler plugin' } });

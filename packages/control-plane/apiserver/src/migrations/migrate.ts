@@ -42,7 +42,7 @@ export async function migrate(store: KeyValueStore, prefix: string, tools: Tools
 }
 
 async function attempt(store: KeyValueStore, prefix: string, tools: Tools): Promise<MigrationRecord> {
-  const { record: former, kubeSystem, objects, save } = await readProgress(store, prefix);
+  const { record: former, kubeSystem, objects, save } = await readProgress(store, prefix, tools.log);
   if (former?.isFinished) return former;
 
   // Release 0.9 turns a switch on if its key is missing, so every cluster gets all keys.

@@ -1,4 +1,5 @@
 import { type KubernetesObject, type Node, removedSwitches } from '@flotilla/api';
+import type { Logger } from '@flotilla/base';
 import { flotillaVersionIn, isOlderVersion } from '@flotilla/process';
 import type { KeyValueStore, RequestOp } from '@flotilla/store-client';
 import { Keys, keyBytes, keyText } from '../storage/keys.js';
@@ -36,7 +37,7 @@ export interface Progress {
   save(record: MigrationRecord, operations?: readonly RequestOp[]): Promise<void>;
 }
 
-export async function readProgress(store: KeyValueStore, prefix: string): Promise<Progress> {
+export async function readProgress(store: KeyValueStore, prefix: string, log: Logger): Promise<Progress> {
   const keys = new Keys(prefix);
   const objects = new ObjectStore(store, new RecentWrites());
   const key = keyBytes(`${keys.resource('migrations')}legacy-switches`);
@@ -63,7 +64,7 @@ export async function readProgress(store: KeyValueStore, prefix: string): Promis
   return {
     record: stored && JSON.parse(keyText(stored.value)),
     kubeSystem: kubeSystem?.object,
-    objects: new StoredObjects(objects, keys, compare[0]),
+    objects: new StoredObjects(store, keys, compare[0], log),
     save,
   };
 }

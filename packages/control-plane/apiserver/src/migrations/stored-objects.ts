@@ -1,38 +1,58 @@
 import { equalJson, type KubernetesObject } from '@flotilla/api';
-import type { Compare } from '@flotilla/store-client';
-import type { Keys } from '../storage/keys.js';
-import type { ObjectStore, WriteResult } from '../storage/object-store.js';
-import { storable } from '../storage/stored-object.js';
+import type { Logger } from '@flotilla/base';
+import { type Compare, type KeyValueStore, prefixEnd } from '@flotilla/store-client';
+import { DecryptionError } from '../storage/encryption/decryption-error.js';
+import { type Keys, keyBytes, keyText } from '../storage/keys.js';
+import { ObjectStore, type WriteResult } from '../storage/object-store.js';
+import { RecentWrites } from '../storage/recent-writes.js';
+import { readObject, type StoredObject, storable } from '../storage/stored-object.js';
 
 /** Another writer has changed what a migration has read, so it must start again. */
 export class Overtaken extends Error {}
 
 /**
  * Reads and writes objects directly in the store, so that no webhook, policy or quota can prevent a migration.
- * Nothing is validated or defaulted.
+ * Nothing is validated or defaulted. An object that cannot be read is logged and skipped, so that the API server still starts.
  */
 export class StoredObjects {
+  readonly #store: KeyValueStore;
   readonly #objects: ObjectStore;
   readonly #keys: Keys;
   readonly #guard: Compare;
+  readonly #log: Logger;
 
   /** @param guard holds until another API server records the migration. After that, a late write could undo an owner's change. */
-  constructor(objects: ObjectStore, keys: Keys, guard: Compare) {
-    this.#objects = objects;
+  constructor(store: KeyValueStore, keys: Keys, guard: Compare, log: Logger) {
+    this.#store = store;
+    this.#objects = new ObjectStore(store, new RecentWrites());
     this.#keys = keys;
     this.#guard = guard;
+    this.#log = log;
   }
 
   /** @param path a storage path, such as `pods`, or `pods/shop` for one namespace */
   async list<T extends KubernetesObject>(path: string): Promise<readonly T[]> {
     const prefix = this.#keys.resource(path);
-    const { objects } = await this.#objects.latest(prefix, prefix);
-    return objects.map((stored) => stored.object as T); // The caller names the type of the path's objects.
+    try {
+      const { objects } = await this.#objects.latest(prefix, prefix);
+      return objects.map((stored) => stored.object as T); // The caller names the type of the path's objects.
+    } catch {
+      // One bad value fails a whole page. An error of the store recurs below.
+    }
+
+    const key = keyBytes(prefix);
+    const objects: T[] = [];
+    for (const kv of (await this.#store.range({ key, rangeEnd: prefixEnd(key), keysOnly: true })).kvs) {
+      const stored = await this.#read(keyText(kv.key));
+      if (typeof stored === 'object') objects.push(stored.object as T); // cast as above
+    }
+    return objects;
   }
 
   /** @param key such as `namespaces/shop` */
   async get<T extends KubernetesObject>(key: string): Promise<T | undefined> {
-    return (await this.#objects.get(this.#fullKey(key)))?.object as T | undefined; // cast as in `list`
+    const stored = await this.#read(this.#fullKey(key));
+    return stored === 'unreadable' ? undefined : (stored?.object as T | undefined); // cast as in `list`
   }
 
   /** Changes an object, if it exists. If `edit` returns undefined, the object is deleted. */
@@ -47,8 +67,8 @@ export class StoredObjects {
   async write<T extends KubernetesObject>(key: string, edit: (object: T | undefined) => T | undefined): Promise<void> {
     const fullKey = this.#fullKey(key);
     const guarded = { compare: [this.#guard], operations: [] };
-    let stored = await this.#objects.get(fullKey);
-    for (;;) {
+    let stored = await this.#read(fullKey);
+    while (stored !== 'unreadable') {
       const wanted = edit(stored?.object as T | undefined); // cast as in `list`
       if (equalJson(wanted, stored?.object)) return;
 
@@ -61,6 +81,22 @@ export class StoredObjects {
 
       if (result.conflict.current?.modRevision === stored?.modRevision) throw new Overtaken();
       stored = result.conflict.current;
+    }
+  }
+
+  async #read(key: string): Promise<StoredObject | 'unreadable' | undefined> {
+    try {
+      const [kv] = (await this.#store.range({ key: keyBytes(key) })).kvs;
+      if (kv === undefined) return undefined;
+      const stored = readObject(key, kv);
+      return stored?.object === undefined ? 'unreadable' : stored;
+    } catch (err) {
+      if (!(err instanceof DecryptionError || err instanceof SyntaxError)) throw err;
+      this.#log.error(
+        { err, key },
+        'an object cannot be read, and was not migrated; once it is repaired, check it against the release notes of 0.10',
+      );
+      return 'unreadable';
     }
   }
 

@@ -2,6 +2,7 @@ import {
   addressOwnerTypes,
   canReferOutside,
   confinedAnnotation,
+  confineUsersLabel,
   type Draft,
   endpointAddresses,
   type ForeignOwner,
@@ -44,7 +45,12 @@ export function namespaceBoundary(authorizer: Authorizer, podSecurity?: PodSecur
 
       // No operator needs to change the API's Service, so that rule stays to prevent accidents.
       const isExempt = !changesApiService(request) && (await mayRunPrivilegedPods(request, reads, authorizer, podSecurity));
-      if (!isExempt) throw admissionDenied(request, `only a user with access to all namespaces may ${crossing}`);
+      if (isExempt) return;
+
+      const home = await reads.live(resourceTypes.namespaces, '', request.namespace || request.name);
+      const isLabelled = home?.metadata.labels?.[confineUsersLabel] === 'true';
+      const hint = isLabelled ? `. The namespace's label ${confineUsersLabel} applies that rule to operators too` : '';
+      throw admissionDenied(request, `only a user with access to all namespaces may ${crossing}${hint}`);
     },
   };
 }

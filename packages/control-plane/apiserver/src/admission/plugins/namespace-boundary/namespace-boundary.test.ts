@@ -364,7 +364,8 @@ describe('in a namespace that allows privileged pods', () => {
     ];
     await setLevel('privileged');
     await store(label('true'));
-    for (const write of [pinning, label(null)]) assert.match((await send(owner, write)).json.message, refusal);
+    for (const write of [pinning, label(null)])
+      assert.match((await send(owner, write)).json.message, /only a user .*confine-users/);
     await store(label(null));
     await accepted(owner, pinning);
   });
