@@ -9,6 +9,7 @@ import type { Reporter } from '../reporter.js';
 import { withTransit } from '../room/transit.js';
 import { withdrawnAccess } from './access.js';
 import { createObjects } from './create-objects.js';
+import { migrateSaved, sectionsWithSwitches } from './earlier-release.js';
 import { sectionsOfImages } from './image-blobs.js';
 import { findLiveObjects, findOtherOwners, type RestoreItem } from './live-objects.js';
 import { fillClaims, holdClaims, requireSavedClaims } from './namespace-fills.js';
@@ -54,6 +55,7 @@ export function restoreNamespace(plane: ControlPlane, source: AsyncIterable<Buff
         requireSavedClaims(manifest, options);
         return [
           sections.objects,
+          ...sectionsWithSwitches(manifest),
           ...manifest.volumes.filter(({ claim }) => claim?.namespace === namespace).map(({ section }) => section),
         ];
       },
@@ -73,7 +75,7 @@ async function restoreExtracted(restore: Restore): Promise<void> {
 
   const report = new NamespaceReport();
   const errors: string[] = [];
-  const { objects, volumes } = await readSaved(restore);
+  const { objects, volumes } = await migrateSaved(restore, await readSaved(restore));
   const wasBeingDeleted = objects.some(({ kind, metadata }) => kind === 'Namespace' && metadata.deletionTimestamp !== undefined);
   if (wasBeingDeleted) await requireNamespace(restore);
 
@@ -116,16 +118,18 @@ async function requireNamespace({ client, namespace }: Restore): Promise<void> {
   );
 }
 
-/** The Namespace with its objects, and all PersistentVolumes by name. */
+/** The Namespace with its objects, all PersistentVolumes by name, and the Namespace kube-system. */
 async function readSaved({ directory, namespace }: Restore) {
   const objects: Persisted[] = [];
   const volumes = new Map<string, PersistentVolume>();
+  let kubeSystem: Persisted | undefined;
   for await (const object of readJsonLines<Persisted>(join(directory, sections.objects))) {
     const { kind, metadata } = object;
+    if (metadata.namespace === undefined && kind === 'Namespace' && metadata.name === 'kube-system') kubeSystem = object;
     if (metadata.namespace === undefined && kind === 'PersistentVolume') volumes.set(metadata.name, object as PersistentVolume);
     else if ((metadata.namespace ?? metadata.name) === namespace && !isImageCatalog(object)) objects.push(object);
   }
-  return { objects, volumes };
+  return { objects, volumes, kubeSystem };
 }
 
 function chooseObjects(
