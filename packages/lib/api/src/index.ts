@@ -89,7 +89,6 @@ export {
   workloadImages,
   workloadTypes,
 } from './conventions/image-catalog.js';
-export { type LegacySwitchName, legacySwitches } from './conventions/legacy-switches.js';
 export {
   avoidanceReport,
   foundNoRoom,

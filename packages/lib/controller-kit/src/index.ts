@@ -31,7 +31,6 @@ export {
 export { type LeaderElectionOptions, leaseNamespace, runElected } from './leader-election.js';
 export { LeaderElector, type LeaderElectorOptions, LeadershipLostError } from './leader-elector.js';
 export { type LeaseLock, leaseLock } from './lease-lock.js';
-export { keepsLegacy } from './legacy-behavior.js';
 export { type ManagerContext, managerContext, runWhenSynced } from './manager.js';
 export { findVolume, isBoundToClaim, isReachableFrom, mismatchOf } from './match-volume.js';
 export { controllerOf, controllerReference, isControlledBy } from './owner-references.js';
