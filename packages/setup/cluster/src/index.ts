@@ -28,7 +28,7 @@ export { kubeconfig, valueInKubeconfig } from './pki/kubeconfig.js';
 export { type ClusterEntry, clusterOfContext, readKubeconfigFile } from './pki/kubeconfig-file.js';
 export { convertKubeconfigKeys, hasUnportableKeys } from './pki/kubeconfig-keys.js';
 export { type MergedContext, mergeContext, mergedContexts, removeContext, saveMergedContexts } from './pki/merged-contexts.js';
-export { ensureStateSecrets } from './pki/shared-secrets.js';
+export { encryptionNotice, ensureEncryptionKey, ensureStateSecrets } from './pki/shared-secrets.js';
 export { completeKeyPairs, writeKeyPair, writePrivate } from './pki/write-private.js';
 export {
   childOf,

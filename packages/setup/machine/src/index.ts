@@ -118,6 +118,7 @@ export { createCluster } from './remote/create-cluster.js';
 export { previewCluster } from './remote/preview-cluster.js';
 export { readClusterFile, withRemoteCluster } from './remote/run-on-machines.js';
 export { sampleConfig } from './remote/sample-config.js';
+export { keepSecuring, secureCluster } from './secure/secure-cluster.js';
 export { checkSetupValues, checkValues } from './settings/check-values.js';
 export { refuseLostWritingKey } from './settings/checks/encryption.js';
 export { checkNames, parseCheckNames } from './settings/checks/names.js';

@@ -53,6 +53,8 @@ export interface RunOptions {
   readonly log?: Logger;
   /** No process starts before this resolves. It rejects when the signal aborts. */
   readonly hostReady?: ((log: Logger, signal: AbortSignal) => Promise<void>) | undefined;
+  /** Background work of a host that runs an API server. It must not reject. */
+  readonly controlPlaneTask?: ((log: Logger, signal: AbortSignal) => Promise<void>) | undefined;
 }
 
 /**
@@ -62,7 +64,7 @@ export interface RunOptions {
 export async function runSupervisor(
   state: StateDir,
   saved: SavedCluster,
-  { output, keepPods, machine, compose, hostReady, log: givenLog }: RunOptions,
+  { output, keepPods, machine, compose, hostReady, controlPlaneTask, log: givenLog }: RunOptions,
 ): Promise<void> {
   const { cluster, specs } = saved;
   closeInheritedDescriptors();
@@ -152,6 +154,7 @@ export async function runSupervisor(
     .catch((error: unknown) => {
       if (!ending.signal.aborted) throw error;
     });
+  if (isControlPlane) void controlPlaneTask?.(log, ending.signal);
   supervisor
     .monitor(ending.signal)
     .catch((err: unknown) => log.error({ err }, 'failed to monitor the processes; restart the supervisor'));

@@ -39,8 +39,8 @@ export function unsignedConfigWarnings(view: View): readonly { reason: string; c
     {
       reason: 'UnsignedConfiguration',
       cause:
-        'In this upgraded cluster, a user who can write ConfigMaps in kube-system decides what root runs on a joining machine',
-      fix: 'Upgrade every control plane, and run "flotilla change settings --sign" on one. It lists what it signs, and restarts nothing.',
+        'In this upgraded cluster, a user who can write ConfigMaps in kube-system decides what root runs on its machines, and no machine can join',
+      fix: 'Upgrade every control plane; the cluster then signs its configuration. If this stays, run "flotilla change settings --sign" on one, which names the values to confirm.',
     },
   ];
 }

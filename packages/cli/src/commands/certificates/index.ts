@@ -1,3 +1,5 @@
+import { join } from 'node:path';
+import { encryptionNotice, ensureEncryptionKey, keyFileNames } from '@flotilla/cluster';
 import { systemClock } from '@flotilla/process';
 import { addClusterFlags, type ClusterFlags, readClusterFlags, readComponentArgs, registriesPath } from '../cluster-flags.js';
 import { defineCommand } from '../command.js';
@@ -30,6 +32,9 @@ export const certificates = defineCommand<Flags>({
       if (registries !== undefined) await checkRegistries(registries);
     }
     console.log(`${await ensureClusterPki(pkiDir, cluster, systemClock.wallMs())} files written to ${pkiDir}`);
+    const hasOwnEncryption = readComponentArgs(options).apiserver?.some((arg) => arg.startsWith('--encryption-provider-config='));
+    if (cluster.compose !== undefined && !hasOwnEncryption && ensureEncryptionKey(pkiDir))
+      console.log(encryptionNotice(join(pkiDir, keyFileNames.encryptionConfig)));
     if (hostsDir !== undefined) console.log(`${distributeCredentials(pkiDir, hostsDir, cluster)} files copied to ${hostsDir}`);
     return 0;
   },

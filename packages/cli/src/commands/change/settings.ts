@@ -35,7 +35,7 @@ export const settings = defineCommand<Flags>({
     const collect = (pair: string, earlier: readonly string[] = []) => [...earlier, pair];
     addOperationFlags(command)
       .option('--set <name=value>', 'a setting, such as kubelet.maxPods=200; can be repeated', collect)
-      .option('--sign', 'list and sign the configuration of a cluster from before 0.9, so that machines trust no ConfigMap')
+      .option('--sign', 'list and sign the configuration, if the cluster could not verify and sign it automatically')
       .addOption(new Option('--forwarded', 'read the request of a workstation, with its files, from standard input').hideHelp());
     listFlag(command, 'unset', 'settings or whole sections to remove, such as apiServerArgs.event-ttl');
     listFlag(command, 'skip-check', `checks that are not to stop this change: ${checkNames.join(', ')}`);

@@ -70,7 +70,11 @@ export const host = defineCommand<Flags>({
     if (name === cluster.controlPlanes[0]?.name)
       void applyAddonsWithRetry(cluster, state.pki, isSummary ? summaryLogger('warn', console.log) : await jsonLogger('addons'));
 
-    await runSupervisor(state, saved, { output: isSummary ? 'files' : 'inherit', log, compose });
+    const controlPlaneTask = async (_: Logger, signal: AbortSignal) => {
+      const isFirst = name === cluster.controlPlanes[0]?.name;
+      if (isFirst && hasAdminKubeconfig(saved)) await (await import('@flotilla/machine')).keepSecuring(state, log, signal);
+    };
+    await runSupervisor(state, saved, { output: isSummary ? 'files' : 'inherit', log, compose, controlPlaneTask });
     return 0;
   },
 });

@@ -117,8 +117,7 @@ export const join = defineCommand<Flags>({
     await check([clockCheck(systemClock.wallMs(), clusterMs)]);
 
     const { id, secret } = plan.token;
-    const { settings, info: published, warning } = await readCluster(plan, discovered);
-    if (warning !== undefined) console.error(warning);
+    const { settings, info: published } = await readCluster(plan, discovered);
     const info = plan.isByFile ? discovered : published;
 
     // Also try the API server used for discovery, so that joining works while the control plane endpoint is down.

@@ -1,5 +1,5 @@
 import { StateDir } from '@flotilla/cluster';
-import { followAddress, isShuttingDown, keepAddress, storeHostHooks, supervisorHooks } from '@flotilla/machine';
+import { followAddress, isShuttingDown, keepAddress, keepSecuring, storeHostHooks, supervisorHooks } from '@flotilla/machine';
 import { ConfigError } from '@flotilla/process';
 import { runSupervisor, spawnSupervisor } from '@flotilla/supervisor';
 import { hasSystemd } from '@flotilla/system';
@@ -26,6 +26,7 @@ export const supervise = defineCommand<Flags>({
     await runSupervisor(state, current, {
       output: 'files',
       hostReady: (log, signal) => keepAddress(state, current, restart, log, signal),
+      controlPlaneTask: (log, signal) => keepSecuring(state, log, signal),
       keepPods: () => options.keepPods && !isShuttingDown(),
       machine: current.machine
         ? supervisorHooks(state, current.machine)

@@ -1,6 +1,6 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { applyAddons, flagOf, isMachine, openCluster, refuseMissingDisks, type SavedCluster, StateDir } from '@flotilla/cluster';
-import { stopCluster } from '@flotilla/machine';
+import { secureCluster, stopCluster } from '@flotilla/machine';
 import { ConfigError, systemClock } from '@flotilla/process';
 import {
   ControlClient,
@@ -220,6 +220,7 @@ async function finishSetup(
     await client.close();
   }
 
+  await secureCluster(state, console.log);
   writeFileSync(state.upFinished, '');
 }
 

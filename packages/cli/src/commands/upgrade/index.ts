@@ -11,6 +11,7 @@ import {
   refuseRetired,
   runChecks,
   runSteps,
+  secureCluster,
   upgradeFindings,
   upgradeOrderCheck,
   upgradeSteps,
@@ -119,6 +120,7 @@ const apply = defineCommand<ApplyFlags>({
     }
 
     await runSteps(state, 'upgrade apply', upgradeSteps(state, saved, console.log, savesSnapshot), { print: console.log });
+    await secureCluster(state, console.log);
     console.log(`[upgrade] ${placeOf(saved)?.host.name} runs ${flotillaVersion}`);
     return 0;
   },

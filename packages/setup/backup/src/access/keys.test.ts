@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { keyFileNames } from '@flotilla/cluster';
+import { encryptionConfigText, keyFileNames, parseEncryptionKeys } from '@flotilla/cluster';
 import { temporaryDirectory } from '../testing/fixtures.js';
 import { type Keys, readKeys, writeKeys } from './keys.js';
 
@@ -41,6 +41,19 @@ test('a CA whose key is elsewhere is left out', (t) => {
 test('a restore completes the keys of an interrupted one, and keeps an existing optional CA', (t) => {
   const pki = directoryWith(t, { 'sa.key': required['sa.key'], ...frontProxy });
   writeKeys(pki, { ...required, 'front-proxy-ca.key': 'saved', 'front-proxy-ca.crt': 'saved' });
-  const files = readdirSync(pki).map((name) => [name, readFileSync(join(pki, name), 'utf8')]);
+  const files = readdirSync(pki)
+    .filter((name) => name !== keyFileNames.encryptionConfig)
+    .map((name) => [name, readFileSync(join(pki, name), 'utf8')]);
   assert.deepEqual(Object.fromEntries(files), { ...required, ...frontProxy });
+});
+
+test("a restore gives an unencrypted cluster a key, and keeps a backup's own encryption configuration", (t) => {
+  const restored = (config?: string) => {
+    const pki = directoryWith(t, {});
+    writeKeys(pki, { ...required, ...(config !== undefined && { [keyFileNames.encryptionConfig]: config }) });
+    return readFileSync(join(pki, keyFileNames.encryptionConfig), 'utf8');
+  };
+  for (const config of [undefined, encryptionConfigText({ keys: [] })])
+    assert.match(parseEncryptionKeys(restored(config))?.active ?? '', /^flotilla-/);
+  for (const config of [restored(), 'providers']) assert.equal(restored(config), config);
 });

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ConfigError } from '@flotilla/base';
-import { certificateNames, keyFileNames, kubeconfigNames, writePrivate } from '@flotilla/cluster';
+import { certificateNames, ensureEncryptionKey, keyFileNames, kubeconfigNames, writePrivate } from '@flotilla/cluster';
 import { pathExists } from '@flotilla/system';
 
 /** File contents by name. */
@@ -49,4 +49,6 @@ export function writeKeys(pki: string, keys: Keys): void {
     if (pathExists(join(pki, files.at(-1) ?? ''))) continue;
     for (const name of files) if (keys[name] !== undefined) writePrivate(join(pki, name), keys[name]);
   }
+  // A backup of an earlier release may have none. The supervisor encrypts its Secrets after the import.
+  ensureEncryptionKey(pki);
 }

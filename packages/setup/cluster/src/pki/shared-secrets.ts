@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pathExists } from '@flotilla/system';
 import type { StateDir } from '../state-dir.js';
 import { keyFileNames } from '../topology/credential-names.js';
-import { createEncryptionKey, encryptionConfigText } from './encryption-keys.js';
+import { createEncryptionKey, encryptionConfigText, parseEncryptionKeys } from './encryption-keys.js';
 import { writePrivate } from './write-private.js';
 
 /**
@@ -36,4 +36,24 @@ export function ensureStateSecrets({ root, pki }: StateDir): void {
   ensureSharedSecrets(pki);
   const text = readFileSync(inUse, 'utf8');
   if (text !== saved) writePrivate(spare, text);
+}
+
+/**
+ * Gives a cluster of an earlier release its first encryption key. Only for a directory from which every API server gets its keys
+ * before it starts; running ones must be able to read a key before any writes with it.
+ * @returns false if there is a key already, or if the configuration is the owner's
+ */
+export function ensureEncryptionKey(pki: string): boolean {
+  const path = join(pki, keyFileNames.encryptionConfig);
+  const current = pathExists(path) ? parseEncryptionKeys(readFileSync(path, 'utf8')) : { keys: [] };
+  if (current === undefined || current.active !== undefined) return false;
+
+  const key = createEncryptionKey();
+  writePrivate(path, encryptionConfigText({ keys: [key, ...current.keys], active: key.name }));
+  return true;
+}
+
+/** What the owner must know once a cluster has its first key. */
+export function encryptionNotice(keysPath: string): string {
+  return `Secrets are now encrypted. A snapshot of the store cannot be read without ${keysPath}, so keep a copy of that file with your snapshots. A backup contains it.`;
 }

@@ -9,8 +9,8 @@ import { isSignedByCa, isSignedByKey, readCaKey, signWithCa } from '../local/ca-
 import { readCaBundle } from '../local/key-files.js';
 
 /**
- * What machines take instead of the ConfigMaps `kubeadm-config` and `cluster-info`. A cluster of an earlier release has none
- * until its owner opts in.
+ * What machines take instead of the ConfigMaps `kubeadm-config` and `cluster-info`. A cluster from before 0.9 has none
+ * until its control planes are upgraded.
  *
  * A signature cannot stop a deletion or a replay, and a joining machine has no earlier copy that would reveal either.
  * So it is stored in a ClusterRole, which permissions on ConfigMaps, Secrets, Nodes or a whole namespace do not reach.
@@ -75,15 +75,21 @@ function notSigned(): ConfigError {
   );
 }
 
+export function unsignedCluster(): ConfigError {
+  return new ConfigError(
+    `the cluster has no signed configuration, so this machine cannot trust its settings; upgrade every control plane, run "flotilla change settings --sign" on one, and try again`,
+  );
+}
+
 /**
  * For a machine that is joining.
- * @returns undefined if the cluster does not sign its configuration
- * @throws ConfigError if no CA of the bundle has signed it
+ * @throws ConfigError unless a CA of the bundle has signed it
  */
-export async function downloadSignedConfig(client: ApiClient, caBundle: string): Promise<SignedConfig | undefined> {
+export async function downloadSignedConfig(client: ApiClient, caBundle: string): Promise<SignedConfig> {
   const stored = await readStored(client);
-  const config = stored && verified(stored, caBundle);
-  if (stored !== undefined && config === undefined) throw notSigned();
+  if (stored === undefined) throw unsignedCluster();
+  const config = verified(stored, caBundle);
+  if (config === undefined) throw notSigned();
   return config;
 }
 
@@ -146,7 +152,7 @@ export async function restoreSignedConfig(client: ApiClient, pki: string): Promi
   const { config, isPublished, stored } = await observe(client, pki);
   if (config === undefined) return;
 
-  // Without the binding, a joining machine would take the cluster for one that signs nothing.
+  // Without the binding, a joining machine could not read it.
   const binding = await client.resource(resourceTypes.clusterRoleBindings).get(signedConfigRole).catch(ignoreNotFound);
   if (!isPublished || binding === undefined) await write(client, pki, config, stored);
 }

@@ -1,5 +1,5 @@
 import { dirname, isAbsolute } from 'node:path';
-import { ignoreNotFound, resourceTypes } from '@flotilla/api';
+import { ignoreNotFound } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import type { Assignment } from '@flotilla/cluster';
 import { type ClusterSettings, controlPlaneTaint, type Machine, retryLostRaces, type StateDir } from '@flotilla/cluster';
@@ -10,10 +10,9 @@ import {
   infoKubeconfig,
   markControlPlane,
   settingsData,
-  settingsMap,
   uploadSettings,
 } from '../cluster/publish-cluster-config.js';
-import { forgetSignedConfig, hasForeignConfig, readSignedConfig, signConfig } from '../cluster/signed-config.js';
+import { forgetSignedConfig, hasForeignConfig, readSignedConfig, signConfig, unsignedCluster } from '../cluster/signed-config.js';
 import type { KubeadmConfig } from '../config/config-file.js';
 import { saveMachine } from '../local/configure-machine.js';
 import { readEntries } from '../local/journal.js';
@@ -24,7 +23,7 @@ import { firstRecord, inheritedLines } from './first-record.js';
 import { clusterValues, machineValues, withAssignments, withClusterValues } from './machine-values.js';
 import { withFiles } from './read-request.js';
 import { sharedAssignments } from './record.js';
-import { announcedSequence, nextNumber, publishRecord, readRecord, unreadableRecord, writeRecord } from './record-store.js';
+import { nextNumber, publishRecord, readRecord, unreadableRecord, writeRecord } from './record-store.js';
 import { sendReport } from './report.js';
 import { readAssignments } from './request.js';
 import { setSchedulable } from './schedulable.js';
@@ -95,7 +94,7 @@ export async function publishInitSettings(
 
   const isForeign = await hasForeignConfig(client, pki);
   const published = isForeign ? undefined : await downloadSettings(client, pki).catch(ignoreNotFound);
-  // A cluster that has only an unsigned `kubeadm-config` keeps it, until its owner opts in.
+  // A cluster that has only an unsigned `kubeadm-config` keeps it, until its values are verified and signed.
   const startsSigning =
     isForeign || (setup?.isFirst === true && (published === undefined || (await readSignedConfig(client, pki)) !== undefined));
   const upload = async (next: ClusterSettings, revision: number) => {
@@ -143,13 +142,11 @@ export async function withRecordedSettings(state: StateDir, client: ApiClient, m
   if (machine.setup?.isFirst) forgetSignedConfig(state.pki);
   // This also saves the machine's copy, before its daemons start.
   const signed = await readSignedConfig(client, state.pki);
+  if (signed === undefined) throw unsignedCluster();
   if (machine.setup?.isFirst === false) return machine;
 
-  const config = await client.resource(resourceTypes.configMaps).get(settingsMap.name, settingsMap);
-  if (signed === undefined && announcedSequence(config) === 0) return machine;
-
   const { record, isPublished } = await readRecord(state, client, machine.controlPlane);
-  if (!isPublished || record.revision < (signed?.revision ?? 0)) throw unreadableRecord();
+  if (!isPublished || record.revision < signed.revision) throw unreadableRecord();
 
   const givenToJoin = (machine.setup?.undo ?? assignmentsOf(machineValues(machine)))
     .map(({ key }) => key)

@@ -79,11 +79,8 @@ async function start(t: TestContext, age: 'new' | 'upgraded') {
 test('a new cluster gives a joining machine nothing from the ConfigMaps', async (t) => {
   const { client, joining } = await start(t, 'new');
   await uploadSettings(client, edited);
-  const { settings, info, warning } = await joining();
-  assert.deepEqual(
-    [clusterValues(settings), info.server, warning],
-    [clusterValues(testMachine('n1', own).settings), 'https://api:6443', undefined],
-  );
+  const { settings, info } = await joining();
+  assert.deepEqual([clusterValues(settings), info.server], [clusterValues(testMachine('n1', own).settings), 'https://api:6443']);
 });
 
 test('a node follows a signed change, and no edit of the ConfigMaps', async (t) => {
@@ -175,7 +172,7 @@ test('after a replacement of the CA, no machine joins until a control plane has 
   assert.equal(clusterValues((await joining()).settings)['kubelet.maxPods'], 50);
 });
 
-test('an upgraded cluster keeps its ConfigMap, with warnings, until its owner signs what is listed', async (t) => {
+test('an upgraded cluster warns, and lets no machine join, until what is listed is signed', async (t) => {
   const { client, state, configMaps, lines, follow, joining, sign, newState } = await start(t, 'upgraded');
   const isMarked = async () => {
     await follow();
@@ -183,14 +180,15 @@ test('an upgraded cluster keeps its ConfigMap, with warnings, until its owner si
   };
   await publishInitSettings(state, client, inSetup(testMachine('cp1', own), false), [], () => {});
   await sign(true);
-  const before = await joining();
-  assert.match(before.warning ?? '', /change settings --sign/);
+  const before = await downloadSettings(client);
+  await assert.rejects(joining(), /no signed configuration.*change settings --sign/);
+  await assert.rejects(withRecordedSettings(newState('n1'), client, inSetup(testMachine('n1'), true)), /no signed configuration/);
   assert.equal(await isMarked(), true);
 
   await sign();
   assert.match(lines.join('\n'), /\[settings\] Signing.*"maxPods":50/s);
   const after = await joining();
-  assert.deepEqual([after.settings, after.warning, await isMarked()], [before.settings, undefined, false]);
+  assert.deepEqual([after.settings, await isMarked()], [before, false]);
   await withRecordedSettings(newState('n1'), client, inSetup(testMachine('n1'), true));
 });
 
@@ -208,7 +206,7 @@ test('a value that only the ConfigMap claims is neither signed nor printed as a 
 test("a machine that joins drops its copy of another cluster's configuration", async (t) => {
   const [{ client }, former] = [await start(t, 'upgraded'), await start(t, 'new')];
   await patchSettings(former.client, former.state.pki, { StoreHosts: '192.0.2.7' });
-  await withRecordedSettings(former.state, client, inSetup(testMachine('cp1'), true));
+  await assert.rejects(withRecordedSettings(former.state, client, inSetup(testMachine('cp1'), true)), /no signed configuration/);
   assert.equal((await downloadSettings(client, former.state.pki)).storeHosts, undefined);
 });
 

@@ -24,7 +24,7 @@ export async function signSettingsHere(state: StateDir, options: Options): Promi
 }
 
 /**
- * Opts a cluster of an earlier release in to a signed configuration. It lists what it signs, all of which comes from this
+ * Gives a cluster from before 0.9 a signed configuration. It lists what it signs, all of which comes from this
  * control plane or the record. No machine's settings change.
  * @throws ConfigError if `kubeadm-config` has a value that neither of them has
  */

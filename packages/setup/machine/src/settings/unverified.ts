@@ -1,5 +1,6 @@
-import type { Assignment } from '@flotilla/cluster';
+import type { Assignment, Machine } from '@flotilla/cluster';
 import { type Member, type SettingsFacts, sharedValues } from './facts.js';
+import { clusterValues } from './machine-values.js';
 import { entriesFor, sharedAssignments } from './record.js';
 import { assignmentsOf, isSameValue, machineKeys } from './values.js';
 
@@ -28,4 +29,13 @@ export function unverifiedShared(facts: SettingsFacts): readonly Assignment[] {
   return assignmentsOf(sharedValues(facts)).filter(
     ({ key, value }) => !recorded.includes(key) && !isSameValue(value, local?.values[key]),
   );
+}
+
+/** The keys that this control plane has, and that new machines would lack only because an unsigned `kubeadm-config` does. */
+export function unverifiedRemovals(facts: SettingsFacts, machine: Machine): readonly string[] {
+  const shared = sharedValues(facts);
+  const recorded = facts.record.entries.map(({ key }) => key);
+  return assignmentsOf(clusterValues(machine.settings))
+    .map(({ key }) => key)
+    .filter((key) => shared[key] === undefined && !recorded.includes(key));
 }

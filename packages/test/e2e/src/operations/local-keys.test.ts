@@ -76,18 +76,19 @@ test("a new cluster applies its manifests and encrypts Secrets, and the manual's
 });
 
 test(
-  'a cluster of release e8d1eb9a is encrypted only on request, and restores its earlier snapshot',
+  'a cluster of release e8d1eb9a is encrypted by its upgrade, and again after the restore of an earlier snapshot',
   requires(releaseRun, releaseInHistory('e8d1eb9a')),
   async () => {
     await sh(`tar -xf ${await releasedPackage('e8d1eb9a')}; node package/packages/cli/bundle/main.js ${up}; ${createSecret}`);
-    await assert.rejects(sh('flotilla secrets-encrypt enable'), /an earlier release started/);
-    await sh(`flotilla down; flotilla ${up}; kubectl create secret generic later`);
-    assert.doesNotMatch(await sh('flotilla secrets-encrypt status'), /flotilla-/);
+    await assert.rejects(sh('flotilla secrets-encrypt enable'), /still runs Flotilla 0.4 or earlier/);
     assert.equal(await snapshotShowsSecret('before'), true);
-    const killed = `for run in 1 2 3 4 5; do ${killAfterStep(cwd)} flotilla secrets-encrypt enable >&2 || echo $?; done`;
-    assert.equal(await sh(killed), '137\n'.repeat(4));
+    assert.match(await sh(`flotilla down; flotilla ${up}`), /snapshot of the store cannot be read without/);
     assert.equal(await snapshotShowsSecret('after'), false);
+    const killed = `for run in 1 2 3 4 5; do ${killAfterStep(cwd)} flotilla secrets-encrypt rotate-keys >&2 || echo $?; done`;
+    assert.equal(await sh(killed), '137\n'.repeat(4));
     await sh(`flotilla restore before; flotilla ${up}`);
     await hasSecret();
+    const isEncrypted = async () => assert.doesNotMatch(await sh('flotilla secrets-encrypt status'), /<unencrypted>/);
+    await eventually('the supervisor has encrypted the Secrets', isEncrypted, 60_000, 2_000);
   },
 );

@@ -16,6 +16,7 @@ import { TestAuthority } from '@flotilla/process/testing';
 import { isolatedNetwork, requires } from '@flotilla/testing';
 import { uploadCertificates, uploadSettings } from '../../cluster/publish-cluster-config.js';
 import { StoreMembers } from '../../cluster/store-members.js';
+import { signSettings } from '../../settings/sign-settings.js';
 import { fakeMember } from '../../testing/fake-members.js';
 import { withoutSystemd } from '../../testing/fake-program.js';
 import { runningMachine } from '../../testing/running-machine.js';
@@ -123,6 +124,7 @@ async function starting(t: TestContext, changes: object = {}) {
   writePrivate(join(state.pki, 'ca.crt'), cert);
   writePrivate(join(state.pki, 'ca.key'), key);
   await uploadSettings(client, testMachine('cp1').settings);
+  await signSettings(state, client, { print() {} });
   return machine;
 }
 

@@ -10,8 +10,10 @@ import { internalAddress } from '@flotilla/operations';
 import { systemClock } from '@flotilla/process';
 import { TestAuthority } from '@flotilla/process/testing';
 import { uploadSettings } from '../../cluster/publish-cluster-config.js';
+import { signSettings } from '../../settings/sign-settings.js';
 import { withoutSystemd } from '../../testing/fake-program.js';
 import { ownId, runningMachine } from '../../testing/running-machine.js';
+import { savedControlPlane } from '../../testing/saved-control-plane.js';
 import { testMachine } from '../../testing/test-machine.js';
 import { isRejoining, joinNodeSteps } from './join-as-node.js';
 
@@ -105,7 +107,12 @@ test("a join is complete once the machine's own Node is ready", async (t) => {
   const { state, client, nodes, run, lines } = await joining(t);
   for (const name of [kubeconfigNames.kubelet('n1'), kubeconfigNames.proxy('n1')])
     copyFileSync(state.kubeconfig, join(state.pki, name));
+  const { cert, key } = new TestAuthority().pair;
+  const controlPlane = savedControlPlane(t);
+  for (const { pki } of [state, controlPlane]) writePrivate(join(pki, 'ca.crt'), cert);
+  writePrivate(join(controlPlane.pki, 'ca.key'), key);
   await uploadSettings(client, testMachine('n1').settings);
+  await signSettings(controlPlane, client, { print() {} });
   const status = { conditions: [{ type: 'Ready', status: 'True' }] };
   await nodes.patch('n1', { status } as object, { subresource: 'status' });
   // Skip the pause in which the add-ons are placed.

@@ -1,7 +1,7 @@
 import { type ApiClient, ConnectionError } from '@flotilla/client';
 import type { ClusterSettings } from '@flotilla/cluster';
 import { connect, withClient } from '../../cluster/api-clients.js';
-import { downloadSettings, parseSettingsData } from '../../cluster/publish-cluster-config.js';
+import { parseSettingsData } from '../../cluster/publish-cluster-config.js';
 import { downloadSignedConfig } from '../../cluster/signed-config.js';
 import { type ClusterInfo, parseClusterInfo } from '../../config/tokens/cluster-info.js';
 import { refuseOldControlPlane } from '../upgrade/machine-versions.js';
@@ -9,12 +9,7 @@ import { refuseOldControlPlane } from '../upgrade/machine-versions.js';
 interface JoiningConfig {
   readonly settings: ClusterSettings;
   readonly info: ClusterInfo;
-  /** Set if both come from the ConfigMaps. */
-  readonly warning?: string;
 }
-
-const warning =
-  'Warning: this machine takes its settings from the unsigned ConfigMap kube-system/kubeadm-config; once the control planes run release 0.9 or later, run "flotilla change settings --sign" on one';
 
 /**
  * Reads the configuration with which a machine joins.
@@ -36,9 +31,8 @@ export async function downloadJoiningConfig(server: string, token: string, disco
   }
 }
 
-/** @throws ConfigError if the cluster has a signed configuration whose signature is wrong */
+/** @throws ConfigError unless the cluster's CA has signed its configuration */
 export async function readJoiningConfig(client: ApiClient, discovered: ClusterInfo): Promise<JoiningConfig> {
   const signed = await downloadSignedConfig(client, discovered.ca);
-  if (signed === undefined) return { settings: await downloadSettings(client), info: discovered, warning };
   return { settings: parseSettingsData(signed.data), info: parseClusterInfo({ kubeconfig: signed.kubeconfig }) };
 }

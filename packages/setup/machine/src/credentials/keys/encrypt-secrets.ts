@@ -22,7 +22,10 @@ import { reencryptSecrets } from './stored-secrets.js';
  * Encrypts all Secrets with one key. No API server writes with it before all can read it.
  * @param action `enable` keeps the active key, if there is one
  */
-export function encryptSecrets(state: StateDir, action: 'enable' | 'rotate-keys'): Operation<EncryptionKey> {
+export function encryptSecrets(
+  state: StateDir,
+  action: 'enable' | 'rotate-keys',
+): Extract<Operation<EncryptionKey>, { steps: unknown }> {
   return {
     name: 'secrets-encrypt',
     command: `flotilla secrets-encrypt ${action}`,
@@ -96,7 +99,7 @@ function share(state: StateDir, added: readonly EncryptionKey[], active?: string
 }
 
 /** Keeps the earlier versions of Secrets out of later snapshots. */
-function compactHistory(state: StateDir): Promise<void> {
+export function compactHistory(state: StateDir): Promise<void> {
   return withStoreClient(state, async (store) => {
     const { revision } = await store.range({ key: Buffer.from('/'), countOnly: true });
     await store.compact(revision).catch((error: unknown) => {

@@ -95,6 +95,16 @@ export function apiServersOf(state: StateDir): readonly ProcessSpec[] {
   return state.load()?.specs.filter(({ component }) => component === 'apiserver') ?? [];
 }
 
+/** @returns undefined unless this machine's API servers use the configuration that Flotilla manages */
+export function managedEncryptionKeys(state: StateDir): EncryptionKeys | undefined {
+  const [apiServer] = apiServersOf(state);
+  const path = flagOf(apiServer, 'encryption-provider-config');
+  const isManaged =
+    path === join(state.pki, keyFileNames.encryptionConfig) &&
+    flagOf(apiServer, 'encryption-provider-config-automatic-reload') === 'true';
+  return isManaged ? parseEncryptionKeys(readFileSync(path, 'utf8')) : undefined;
+}
+
 /** @throws ConfigError unless this machine's API servers use the configuration that Flotilla manages */
 export function readEncryptionKeys(state: StateDir): EncryptionKeys {
   const [apiServer] = apiServersOf(state);
@@ -104,10 +114,7 @@ export function readEncryptionKeys(state: StateDir): EncryptionKeys {
       'an earlier release started this API server; run "flotilla upgrade apply", or "flotilla down" and "flotilla up"',
     );
 
-  const isOurs =
-    path === join(state.pki, keyFileNames.encryptionConfig) &&
-    flagOf(apiServer, 'encryption-provider-config-automatic-reload') === 'true';
-  const keys = isOurs ? parseEncryptionKeys(readFileSync(path, 'utf8')) : undefined;
+  const keys = managedEncryptionKeys(state);
   if (keys === undefined)
     throw new ConfigError(
       `the API server uses your own encryption configuration, ${path}; change its keys there, on every control plane`,

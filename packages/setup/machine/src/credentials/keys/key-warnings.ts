@@ -6,7 +6,7 @@ import { apiServersOf } from './install-keys.js';
 const unencrypted = {
   reason: 'UnencryptedSecrets',
   cause: 'Secrets are stored unencrypted',
-  fix: 'Run "flotilla secrets-encrypt enable".',
+  fix: 'Upgrade and start every control plane; the cluster then encrypts them. If this stays, run "flotilla secrets-encrypt enable".',
 };
 const unfinishedRotation = {
   reason: 'UnfinishedRotation',
