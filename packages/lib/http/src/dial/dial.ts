@@ -25,8 +25,6 @@ export interface Route {
   readonly proxy?: URL | undefined;
   /** The path of a Unix socket that serves HTTP CONNECT, and leads to the proxy or server from an isolated network namespace. */
   readonly socketPath?: string | undefined;
-  /** Overrides the timeout in `DialOptions`. */
-  readonly timeoutMs?: number;
 }
 
 /** Returns the routes to try for a URL, in order. The next one is read only after one has failed. */
@@ -57,7 +55,7 @@ export async function dial(url: URL, options: DialOptions): Promise<Socket> {
   for (const route of options.router === undefined ? [{}] : await options.router(url)) {
     const deadline = new AbortController();
     const expire = () => deadline.abort(connectTimeoutError({ host: urlHost(url), port: portOf(url) }));
-    const timeoutMs = route.timeoutMs ?? options.timeoutMs ?? defaults.timeoutMs;
+    const timeoutMs = options.timeoutMs ?? defaults.timeoutMs;
     const extensionMs = slowHandshakes?.extensionMs(url) ?? 0;
 
     let socket: Socket | undefined;
