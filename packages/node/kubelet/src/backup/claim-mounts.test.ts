@@ -10,7 +10,8 @@ import { type TestContext, test } from 'node:test';
 import { type BackupVolume, backupAnnotations, type Pod, volumeFrames } from '@flotilla/api';
 import { silentLogger } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
-import { privileged, requires, until } from '@flotilla/testing';
+import { fuse, mountHungFileSystem } from '@flotilla/runtimes/testing';
+import { longRun, privileged, requires, until } from '@flotilla/testing';
 import { open, podWith } from '../testing/test-volumes.js';
 import { targetPathOf } from '../volumes/csi/volume-data.js';
 import { BackupHolds } from './backup-holds.js';
@@ -140,6 +141,18 @@ test("a hostPath with the system's or Flotilla's files is neither read nor writt
     symlinkSync(target, share);
     assert.match(JSON.stringify(await inspectMount(machine, data)), /unusable.*of the system or of Flotilla/, target);
     await assert.rejects(new MountFills(machine).begin(data), /of the system or of Flotilla/);
+  }
+});
+
+test("a share that hangs is reported, and the pod's local volume is still copied", requires(fuse, longRun), async (t) => {
+  const { deps, share, resolve } = await setUp(t, { withLocal: true });
+  await resolve();
+  const disconnect = mountHungFileSystem(share);
+  try {
+    assert.match(JSON.stringify(await inspectMount(deps, data)), /unusable.*did not respond/);
+    assert.ok((await copy(deps, { name: 'pv-db', claim: { namespace: 'default', name: 'db' } })).isDone);
+  } finally {
+    disconnect();
   }
 });
 

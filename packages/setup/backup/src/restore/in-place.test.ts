@@ -81,7 +81,7 @@ test('an empty share gets its data, and its pods wait meanwhile', async (t) => {
     await scene[kind]();
     assert.deepEqual(
       [scene.calls, scene.uploaded(), await scene.awaits()],
-      [['begin always', 'commit always'], 'data', undefined],
+      [['begin if-empty', 'commit always'], 'data', undefined],
     );
   }
 });
@@ -126,6 +126,16 @@ test('a share that hangs does not keep the rest of its namespace from being rest
   client.routes['inspect'] = () => ({ state: 'unusable', reason: 'it hangs' });
   await assert.rejects(restore(), /volume shop\/uploads: on a, it hangs/);
   assert.ok(client.objects.has('ConfigMap settings'));
+});
+
+test('an existing claim that no pod mounts stays usable, and fails only an overwrite', async (t) => {
+  const { restore, awaits, warnings } = await setUp(t, { phase: 'Succeeded' });
+  await restore();
+  assert.deepEqual(
+    [await awaits(), warnings],
+    [undefined, ['claim uploads exists and stays as it is, because no pod has mounted it']],
+  );
+  await assert.rejects(restore({ overwrite: ['uploads'] }), /no pod has mounted it/);
 });
 
 test('a share that does not fit on the control plane is streamed from the backup', async (t) => {

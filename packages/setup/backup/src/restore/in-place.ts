@@ -33,6 +33,8 @@ type Outcome = { readonly state: 'filled' | 'kept' | 'unavailable' } | { readonl
 
 const { awaitsData, restorePending } = backupAnnotations;
 
+export const notMounted = 'no pod has mounted it';
+
 export const claimKeyOf = ({ claim }: SavedVolume) => `persistentvolumeclaims/${claim?.namespace}/${claim?.name}`;
 
 /** Makes the claim's new pods wait for its data. A restore that has begun to write stays `always`. */
@@ -46,7 +48,7 @@ export function awaitingData<T extends KubernetesObject>(
   return { ...claim, metadata: { ...claim.metadata, annotations: { ...annotations, ...waiting } } };
 }
 
-function withoutWait<T extends KubernetesObject>(claim: T): T {
+export function withoutWait<T extends KubernetesObject>(claim: T): T {
   const { [awaitsData]: when, [restorePending]: _, ...annotations } = claim.metadata.annotations ?? {};
   return when === undefined ? claim : { ...claim, metadata: { ...claim.metadata, annotations } };
 }
@@ -91,16 +93,25 @@ export async function tryFill(restore: InPlaceRestore, volume: SavedVolume, over
   const target = { name: volume.name, claim: volume.claim };
 
   // A site that runs on a share must be able to start pods meanwhile, and after a failure.
-  if (awaits !== undefined)
-    await registry.update(key, (stored) => awaitingData(stored, 'always', `Copying through node ${node}.`));
+  const markUnfinished = async () => {
+    if (awaits !== undefined)
+      await registry.update(key, (stored) => awaitingData(stored, 'always', `Copying through node ${node}.`));
+  };
+  const begin = async () => {
+    const { id } = await post<{ id: string }>(['begin'], target);
+    await markUnfinished();
+    return id;
+  };
+
   // Newer files, such as a database's logs, would spoil a consistent copy.
   let mustClear = mount.hasData && volume.method !== 'live';
+  if (mustClear) await markUnfinished();
   while (mustClear) mustClear = !(await post<{ isDone: boolean }>(['clear'], target)).isDone;
 
   // An upload expires while it gets no data, and the backup may take long to reach this volume.
   let id: string | undefined;
   for await (const chunk of reportBytes(inUploadChunks(data), `Copying volume ${volumeTitle(volume)} to ${node}`, reporter)) {
-    id ??= (await post<{ id: string }>(['begin'], target)).id;
+    id ??= await begin();
     await post([id, 'append'], chunk, 'application/octet-stream');
   }
   const { sha256 } = defined(restore.index[volume.section], volume.section);
@@ -126,7 +137,7 @@ async function findMount(
   const rank = (pod: Pod) => 2 * Number(writes(pod)) + Number(pod.spec.nodeName === volume.node);
   const pods = (await podsOf(restore, volume)).sort((a, b) => rank(b) - rank(a));
 
-  let reason = 'no pod has mounted it';
+  let reason = notMounted;
   for (const node of new Set(pods.flatMap(({ spec }) => spec.nodeName ?? []))) {
     const report = await inspectMount(restore.client, node, volume);
     if (report.state === 'mounted') return { node, hasData: report.hasData };

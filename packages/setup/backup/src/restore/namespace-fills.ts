@@ -1,9 +1,18 @@
-import type { PersistentVolumeClaim } from '@flotilla/api';
+import { backupAnnotations, type PersistentVolumeClaim } from '@flotilla/api';
 import { ConfigError, errorMessage, sleep } from '@flotilla/base';
 import { volumeTitle } from '../access/nodes.js';
 import { inPlaceVolumes, type Manifest, type SavedVolume } from '../archive/format.js';
 import { mountWaitMs, nodePollMs } from '../limits.js';
-import { awaitingData, claimKeyOf, type InPlaceRestore, podsOf, setWaitReason, tryFill } from './in-place.js';
+import {
+  awaitingData,
+  claimKeyOf,
+  type InPlaceRestore,
+  notMounted,
+  podsOf,
+  setWaitReason,
+  tryFill,
+  withoutWait,
+} from './in-place.js';
 import type { RestoreItem } from './live-objects.js';
 import { isKind } from './namespace-objects.js';
 
@@ -19,6 +28,8 @@ interface Fill {
   readonly overwrites: boolean;
   /** Whether pods already run on storage that a restore may write only while none does. */
   readonly isBusy: boolean;
+  /** Whether the claim was usable before, and so may stay as it is if no pod mounts it. */
+  readonly isOptional: boolean;
 }
 
 function savedIn(manifest: Manifest, namespace: string): readonly SavedVolume[] {
@@ -58,7 +69,9 @@ export async function holdClaims(
     const isInUse = (await podsOf(restore, volume)).some(({ status }) => status?.phase === 'Running');
     if (item.existing === undefined) held.set(item, { ...item, saved: awaitingData(item.saved, when) });
     else if (!isInUse) await registry.update(claimKeyOf(volume), (claim) => awaitingData(claim, when));
-    fills.push({ volume, overwrites, isBusy: isInUse && volume.method !== 'live' });
+    const wasUsable =
+      item.existing !== undefined && item.existing.metadata.annotations?.[backupAnnotations.awaitsData] === undefined;
+    fills.push({ volume, overwrites, isOptional: wasUsable && !overwrites, isBusy: isInUse && volume.method !== 'live' });
   }
   return { items: items.map((item) => held.get(item) ?? item), fills };
 }
@@ -80,8 +93,8 @@ export async function fillClaims(restore: Restore, fills: readonly Fill[]): Prom
   return (await Promise.all(attempts)).flat();
 }
 
-async function fillClaim(restore: Restore, { volume, overwrites, isBusy }: Fill): Promise<void> {
-  const { client, reporter } = restore;
+async function fillClaim(restore: Restore, { volume, overwrites, isBusy, isOptional }: Fill): Promise<void> {
+  const { client, registry, reporter } = restore;
   const name = volume.claim?.name;
   if (isBusy && overwrites) throw new Error('pods use it, and its data is consistent only as a whole; delete its workload');
   if (isBusy)
@@ -99,7 +112,12 @@ async function fillClaim(restore: Restore, { volume, overwrites, isBusy }: Fill)
       throw new Error('it does not fit on this machine; restore from a file or a repository instead of standard input');
     if (outcome.state !== 'waiting') return;
 
-    if (client.clock.monotonicMs() >= deadlineMs) throw new Error(`${outcome.reason}; see "flotilla why"`);
+    const isLate = client.clock.monotonicMs() >= deadlineMs;
+    if (isLate && isOptional && outcome.reason === notMounted) {
+      await registry.update(claimKeyOf(volume), withoutWait);
+      return reporter.warn(`claim ${name} exists and stays as it is, because ${notMounted}`);
+    }
+    if (isLate) throw new Error(`${outcome.reason}; see "flotilla why"`);
     reporter.progress(`Waiting for a pod to mount claim ${name}`);
     await sleep(client.clock, nodePollMs);
   }
