@@ -134,6 +134,21 @@ test("a webhook's configuration is to be deleted only if its Service is gone", (
   assert.match(advice([configuration, make('Service', 's', { spec: {} })]), /flotilla why --namespace=default service\/s$/m);
 });
 
+test('a webhook is named while the API server rejects its certificate', () => {
+  const configuration = make('ValidatingWebhookConfiguration', 'c', {
+    webhooks: [{ name: 'w', clientConfig: { url: 'https://w.test' } }],
+  });
+  const rejected = (name: string, age: number) =>
+    make(
+      'Event',
+      'e',
+      { reason: 'WebhookCertificateRejected', message: 'x509: no SANs', involvedObject: { name }, lastTimestamp: ago(age) },
+      { namespace: 'kube-system' },
+    );
+  assert.match(advice([configuration, rejected('w.test', 5)]), /webhook w blocks requests.*no SANs.*alternative name w\.test/);
+  assert.equal(advice([configuration, rejected('other.test', 5)]) + advice([configuration, rejected('w.test', 900)]), '');
+});
+
 function restarted(exit: object, status: object = {}, container: object = {}, phase = 'Running'): Persisted[] {
   const state = { running: { startedAt: ago(20) } };
   const containerStatuses = [{ name: 'c', ready: true, restartCount: 4, state, lastState: { terminated: exit }, ...status }];

@@ -141,6 +141,7 @@ export { rootCaConfigMapName } from './conventions/root-ca.js';
 export { currentCertificateAnnotation, reservedNameReason } from './conventions/serving-request.js';
 export { type SettingsReport, settingsAnnotations, settingsReportOf } from './conventions/settings.js';
 export { storeLearnersAnnotation, storeLearnersOf } from './conventions/store-learners.js';
+export { rejectedCertificateEvent, webhookHost } from './conventions/webhook-events.js';
 export { type WireguardEntry, WireguardTopology, wireguardAnnotation } from './conventions/wireguard.js';
 export { type CustomDefinitionParts, customDefinition, type RuleCheck, schemaOf } from './custom/custom-definition.js';
 export type {

@@ -1,8 +1,15 @@
-import { type KubernetesObject, type Persisted, resourceTypes, type ValidatingWebhook } from '@flotilla/api';
+import {
+  type KubernetesObject,
+  type Persisted,
+  rejectedCertificateEvent,
+  resourceTypes,
+  type ValidatingWebhook,
+  webhookHost,
+} from '@flotilla/api';
 import { shellWords } from '@flotilla/base';
 import { type Analysis, type Finding, finding } from '../finding.js';
 import { count, kubectlOn } from '../text.js';
-import { isRecent, type View } from '../view.js';
+import { eventTime, isRecent, type View } from '../view.js';
 
 /** A ValidatingWebhookConfiguration or MutatingWebhookConfiguration. */
 type Configuration = Persisted<KubernetesObject & { readonly webhooks?: readonly ValidatingWebhook[] }>;
@@ -11,7 +18,9 @@ export function analyseWebhooks(view: View, configuration: Configuration): Analy
   const { kind, metadata, webhooks = [] } = configuration;
   const findings = webhooks.flatMap((webhook) => {
     const problem = webhook.failurePolicy === 'Ignore' ? undefined : backendProblem(view, webhook);
-    return problem === undefined ? [] : report(view, configuration, webhook, problem);
+    return problem === undefined
+      ? rejectedCertificate(view, configuration, webhook)
+      : report(view, configuration, webhook, problem);
   });
   return { summary: `${kind} ${metadata.name} has ${count(webhooks.length, 'webhook')}.`, findings };
 }
@@ -30,6 +39,29 @@ export function deadWebhook(view: View, name: string, error: string): readonly F
       .filter((webhook) => webhook.name === name)
       .map((webhook) => report(view, configuration, webhook, backendProblem(view, webhook) ?? 'calls to it fail', error)),
   );
+}
+
+/** An API server repeats its event while calls fail, but one that restarts does not withdraw it. */
+const rejectionSeconds = 600;
+
+function rejectedCertificate(view: View, configuration: Configuration, webhook: ValidatingWebhook): readonly Finding[] {
+  const host = webhookHost(webhook.clientConfig);
+  const event = view
+    .list(resourceTypes.events, rejectedCertificateEvent.namespace)
+    ?.find(({ reason, involvedObject }) => reason === rejectedCertificateEvent.reason && involvedObject.name === host);
+  if (event === undefined || !isRecent(view, eventTime(event), rejectionSeconds)) return [];
+
+  const effect = webhook.failurePolicy === 'Ignore' ? 'is skipped' : 'blocks requests';
+  return [
+    finding(configuration, {
+      reason: 'WebhookCertificate',
+      cause: `Admission webhook ${webhook.name} ${effect}: the API server rejects its certificate`,
+      evidence: [event.message],
+      fix: `Give its server a certificate with the subject alternative name ${host}, and put that certificate's CA into caBundle.`,
+      command: kubectlOn(configuration, 'edit'),
+      scope: `${configuration.metadata.name} ${webhook.name}`,
+    }),
+  ];
 }
 
 function backendProblem(view: View, { clientConfig: { service } }: ValidatingWebhook): string | undefined {

@@ -36,6 +36,8 @@ export interface ServiceReads {
 
 /** Calls webhooks with JSON over HTTPS, reusing connections. */
 export class WebhookClient {
+  /** Gets the outcome of each call; `error` is undefined if it has succeeded. */
+  onCalled: (target: WebhookTarget, error?: unknown) => void = () => {};
   readonly #clock: Clock;
   readonly #random: Random;
   readonly #tracer: Tracer | undefined;
@@ -62,7 +64,14 @@ export class WebhookClient {
     signal: AbortSignal,
     answerBytesMax: number = webhookResponseBytesMax,
   ): Promise<unknown> {
-    const work = () => this.#call(target, body, timeoutMs, reads, signal, answerBytesMax);
+    const work = async () => {
+      const answer = await this.#call(target, body, timeoutMs, reads, signal, answerBytesMax).catch((error: unknown) => {
+        this.onCalled(target, error);
+        throw error;
+      });
+      this.onCalled(target);
+      return answer;
+    };
     if (this.#tracer?.current === undefined) return work();
     const attributes = { 'http.method': 'POST', 'http.url': urlOf(target) };
     return this.#tracer.trace('HTTP POST', { kind: 'client', attributes }, work);

@@ -22,6 +22,7 @@ import { createRegistry } from '../create-registry.js';
 import { openFlowControl } from '../flow-control/open.js';
 import type { Registry } from '../requests/registry.js';
 import { WriterTally } from '../storage/writer-tally.js';
+import { CertificateEvents } from '../webhooks/certificate-events.js';
 import { WebhookClient } from '../webhooks/webhook-client.js';
 import type { Inputs } from './inputs.js';
 
@@ -64,6 +65,8 @@ export function createApi(inputs: Inputs) {
   setMaxListeners(0, work.signal, signal);
   const untilStopped: AbortSignal = work.signal;
   const background = { registry, clock, random, log, signal: untilStopped };
+  const certificateEvents = new CertificateEvents(background);
+  webhooks.onCalled = (target, error) => certificateEvents.called(target, error);
   const flowControl = openFlowControl(flags, registry, catalogue, clock);
   const customResources = new CustomResources({
     ...background,
