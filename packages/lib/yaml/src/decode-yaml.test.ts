@@ -42,6 +42,6 @@ test('UTF-16 is rejected if it is truncated or has no byte order mark', () => {
 
 test('a reporter gets the problem in place of an exception', () => {
   const problems: string[] = [];
-  assert.equal(decodeYaml(windows1252('a: é'), { report: (problem) => problems.push(problem) }), 'a: \ufffd');
+  assert.equal(decodeText(windows1252('a: é'), { report: (problem) => problems.push(problem) }), 'a: \ufffd');
   assert.match(problems.join(), /Windows-1252/);
 });

@@ -1,13 +1,13 @@
 import { parseTrees, type YamlNode } from './tree.js';
 import { YamlError } from './yaml-error.js';
-import { type DecodeOptions, decodeText, type Source } from './yaml-text.js';
+import { decodeText, type Source } from './yaml-text.js';
 
 /**
  * `decodeText` for YAML or JSON. It accepts another encoding in comments, where it changes no value.
  * @throws Error naming the first line in another encoding
  */
-export function decodeYaml(source: Source, options: Pick<DecodeOptions, 'report'> = {}): string {
-  return decodeText(source, { ...options, isDamaged });
+export function decodeYaml(source: Source): string {
+  return decodeText(source, { isDamaged });
 }
 
 function isDamaged(text: string): boolean {

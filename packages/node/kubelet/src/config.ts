@@ -79,16 +79,14 @@ export interface KubeletConfig {
 }
 
 export interface GivenConfiguration {
-  /** Receives the warning for a default that an upgraded node does not have. */
-  warnOfLegacy?(message: string): void;
   /** Fields of the `KubeletConfiguration` file. */
   readonly members?: Readonly<Record<string, unknown>>;
   /** Whether a flag was set explicitly. Explicit flags override the file. */
   readonly isGiven?: (flag: string) => boolean;
   /** Called with the fields that are set but have no effect. */
   readonly warn?: (ineffective: readonly string[]) => void;
-  /** If set, it is called with each setting that Kubernetes rejects and this kubelet can run with, instead of an error. */
-  readonly tolerate?: ((problem: string) => void) | undefined;
+  /** Whether `members` lacks the files of `--config-dir`, which may complete a setting that is invalid alone. */
+  readonly isPartial?: boolean;
 }
 
 /** @throws ConfigError naming the invalid flag or configuration field */
@@ -111,8 +109,7 @@ export function readConfig(flags: KubeletFlags, given: GivenConfiguration = {}):
 
   const nodeLabels = Object.fromEntries(flags.nodeLabels.map(parseLabel));
   const problems = configurationProblems({ fields, flags, settings, nodeLabels, hasCgroupV2: hasCgroupV2() });
-  if (problems.length > 0 && given.tolerate === undefined) throw new ConfigError(`invalid configuration: ${problems.join('; ')}`);
-  for (const problem of problems) given.tolerate?.(problem);
+  if (problems.length > 0 && given.isPartial !== true) throw new ConfigError(`invalid configuration: ${problems.join('; ')}`);
 
   return {
     kubeconfig: requiredFlag('kubeconfig', flags.kubeconfig),
@@ -161,13 +158,10 @@ export function readConfig(flags: KubeletFlags, given: GivenConfiguration = {}):
   };
 }
 
-function resolveSettings(
-  flags: KubeletFlags,
-  { members = {}, isGiven = () => true, warn, warnOfLegacy = () => {} }: GivenConfiguration,
-) {
+function resolveSettings(flags: KubeletFlags, { members = {}, isGiven = () => true, warn }: GivenConfiguration) {
   let fields = withFieldFlags({ ...members, ...fieldsFromFlags(flags, isGiven) }, flags);
-  const { defaultReservedMemory: quantity, rootDir } = flags;
-  const memory = quantity && defaultReservedMemory(fields, { quantity, memoryBytes: totalmem(), rootDir, warn: warnOfLegacy });
+  const { defaultReservedMemory: quantity } = flags;
+  const memory = quantity && defaultReservedMemory(fields, { quantity, memoryBytes: totalmem() });
   const reserved = fields['kubeReserved'] ?? {};
   if (memory && isRecord(reserved)) fields = { ...fields, kubeReserved: { ...reserved, memory } };
   try {

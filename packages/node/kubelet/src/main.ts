@@ -1,4 +1,4 @@
-import type { Logger } from '@flotilla/base';
+import { type Logger, silentLogger } from '@flotilla/base';
 import {
   addCheckpointFlags,
   booleanFlag,
@@ -17,14 +17,11 @@ import {
   zPages,
 } from '@flotilla/process';
 import { readConfig } from './config.js';
-import { keepsReservationsUnenforced, legacyAllocatableWarning } from './configuration/allocatable-default.js';
 import { alwaysEnabledGates, checkGatesOfFile } from './configuration/feature-gates.js';
-import { addFieldFlags, withFieldFlags } from './configuration/field-flags.js';
-import { legacyVerificationWarning, predatesVerification } from './configuration/image-pulls.js';
+import { addFieldFlags } from './configuration/field-flags.js';
 import { configKind } from './configuration/kubelet-configuration.js';
 import type { KubeletFlags } from './configuration/kubelet-flags.js';
 import { readConfigurationFile, withDropIns } from './configuration/read-file.js';
-import { legacyValidationWarning, validatesStrictly } from './configuration/strict-validation.js';
 import { flagTable } from './flag-table.js';
 import { tracerOf } from './tracing/tracer-of.js';
 
@@ -138,11 +135,24 @@ export const daemon = defineDaemon<KubeletFlags>({
   async check(flags, isGiven) {
     const members = flags.config === undefined ? {} : await readConfigurationFile(flags.config);
     const unknown: string[] = [];
-    // The files of --config-dir may complete a setting that is invalid alone.
-    const tolerate = flags.configDir ? () => {} : undefined;
-    const { settings } = readConfig(flags, { members, isGiven, tolerate, warn: (fields) => void unknown.push(...fields) });
+    const isPartial = Boolean(flags.configDir);
+    const { settings } = readConfig(flags, { members, isGiven, isPartial, warn: (fields) => void unknown.push(...fields) });
     const ignored = unknown.map((setting) => ({ setting, reason: 'it does not implement this field' }));
     return [...ignored, ...checkGatesOfFile(settings.featureGates)];
+  },
+  async checkFiles(flags, isGiven) {
+    const { nodeName, settings } = readConfig(flags, { members: await readFields(flags, silentLogger), isGiven });
+    if (settings.staticPodPath === '') return [];
+
+    const { ManifestDirectory } = await import('./static-pods/manifest-directory.js');
+    const manifests = new ManifestDirectory({
+      path: settings.staticPodPath,
+      nodeName,
+      everyMs: 0,
+      clock: systemClock,
+      log: silentLogger,
+    });
+    return manifests.invalidFiles().map(([setting, reason]) => ({ setting, reason }));
   },
   async run(flags, { clock, random, log, metrics, signal: stopped, flagValues, featureGates }, isGiven) {
     const terminationRequested = new Promise((resolve) => process.on('SIGUSR2', resolve));
@@ -155,11 +165,7 @@ export const daemon = defineDaemon<KubeletFlags>({
     const members = await readFields(flags, log);
     const config = readConfig(flags, {
       members,
-      warnOfLegacy: (message) => log.warn({}, message),
       ...(isGiven !== undefined && { isGiven }),
-      tolerate: validatesStrictly(flags.rootDir)
-        ? undefined
-        : (problem) => log.warn({}, legacyValidationWarning(flags.rootDir, `invalid configuration: ${problem}`)),
       warn: (fields) =>
         log.warn({ fields }, 'these KubeletConfiguration fields are ignored: the kubelet does not implement them'),
     });
@@ -236,22 +242,12 @@ export const daemon = defineDaemon<KubeletFlags>({
   },
 });
 
-/**
- * Reads the fields from `--config` and `--config-dir`. An upgraded node keeps its earlier defaults for
- * reservations and pull credential verification.
- */
+/** Reads the fields from `--config` and `--config-dir`. */
 async function readFields(flags: KubeletFlags, log: Logger): Promise<Readonly<Record<string, unknown>>> {
-  const { config, configDir, rootDir } = flags;
+  const { config, configDir } = flags;
   const ofFile = config === undefined ? {} : await readConfigurationFile(config);
   const onSkipped = (file: string) => log.warn({ file }, 'ignoring a file in --config-dir: its name must end in .conf');
-  let fields = configDir ? await withDropIns(ofFile, configDir, onSkipped) : ofFile;
-  if (keepsReservationsUnenforced(rootDir, withFieldFlags(fields, flags))) {
-    log.warn({}, legacyAllocatableWarning);
-    fields = { ...fields, enforceNodeAllocatable: ['none'] };
-  }
-  if (fields['imagePullCredentialsVerificationPolicy'] || !predatesVerification(rootDir)) return fields;
-  log.warn({}, legacyVerificationWarning(rootDir));
-  return { ...fields, imagePullCredentialsVerificationPolicy: 'NeverVerify' };
+  return configDir ? withDropIns(ofFile, configDir, onSkipped) : ofFile;
 }
 
 async function stopPodsOf(rootDir: string, remove: boolean): Promise<void> {

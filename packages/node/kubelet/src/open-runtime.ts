@@ -6,7 +6,6 @@ import type { Housekeeping } from '@flotilla/runtimes';
 import { type ContainerRuntime, RuntimeError, runtimeDir, volumeAccess } from '@flotilla/runtimes';
 import type { Tracer } from '@flotilla/tracing';
 import type { KubeletConfig } from './config.js';
-import { markNewNode } from './configuration/image-pulls.js';
 import type { KubeletSettings } from './configuration/kubelet-configuration.js';
 import type { NodeCredentials } from './credentials/node-credentials.js';
 import { realPath } from './real-path.js';
@@ -36,7 +35,7 @@ export async function openRuntime(
   const { bytesMax: logBytesMax, filesMax: logFilesMax } = housekeeping.logs;
 
   try {
-    markNewNode(rootDir);
+    mkdirSync(rootDir, { recursive: true, mode: 0o750 });
     for (const directory of [rootDir, join(rootDir, 'volumes')]) volumeAccess.addOwnDirectory(realPath(directory));
     const runtime = await selectRuntime(config, clock, log);
     if (runtime === 'cri') {

@@ -2,7 +2,6 @@ import { isMirror, type Node, type Persisted, type Pod, resourceTypes } from '@f
 import { compareText } from '@flotilla/base';
 import type { Informer, InformerFactory } from '@flotilla/client';
 import type { KubeletConfig } from './config.js';
-import { validatesStrictly } from './configuration/strict-validation.js';
 import type { KubeletDeps } from './kubelet-deps.js';
 import type { PodCidr } from './node/pod-cidr.js';
 import type { RuntimeMonitor } from './node/runtime-monitor.js';
@@ -102,8 +101,7 @@ export class PodSources {
     this.#deps.range.recall().catch((error: unknown) => log.warn({ err: error }, 'failed to restore the saved pod CIDR'));
     // Lazy: most nodes have no static pods.
     const { ManifestDirectory } = await import('./static-pods/manifest-directory.js');
-    const isStrict = validatesStrictly(this.#deps.config.rootDir);
-    new ManifestDirectory({ path, nodeName, everyMs, isStrict, clock, log }).follow((pods) => this.staticPods.set(pods), signal);
+    new ManifestDirectory({ path, nodeName, everyMs, clock, log }).follow((pods) => this.staticPods.set(pods), signal);
   }
 
   #makeStaticPods(): StaticPods {

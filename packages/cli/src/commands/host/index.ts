@@ -47,7 +47,7 @@ export const host = defineCommand<Flags>({
   },
   async run([name = ''], options) {
     const state = new StateDir(options.stateDir, options.pkiDir);
-    const isNew = state.loadToChange() === undefined;
+    state.loadToChange(); // Refuses the state of a newer release.
     const cluster = readClusterFlags(options);
     const runtime = options.containerRuntimeEndpoint === 'builtin://' ? 'builtin' : 'process';
     const specs = withExtraArgs(processesOf(cluster, name, state, runtime), readComponentArgs(options));
@@ -63,7 +63,7 @@ export const host = defineCommand<Flags>({
     const print = isSummary ? console.log : (line: string) => log.info({}, line);
     print(`Starting ${specs.flatMap((spec) => (wasPlaced(state, spec) ? spec.name : [])).join(', ')}`);
     const compose = cluster.compose && new ComposeHost({ state, cluster, name, log, print });
-    compose?.prepare(isNew);
+    compose?.prepare();
 
     // The first control plane applies the add-ons' objects. Repeating that at each start restores
     // deleted ones.

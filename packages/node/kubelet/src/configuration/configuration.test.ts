@@ -6,12 +6,10 @@ import { test } from 'node:test';
 import { ConfigError } from '@flotilla/process';
 import { readConfig } from '../config.js';
 import { configurationProblems } from './configuration-problems.js';
-import { markNewNode, predatesVerification } from './image-pulls.js';
 import { kubeletConfiguration } from './kubelet-configuration.js';
 import type { KubeletFlags } from './kubelet-flags.js';
 import { withDropIns } from './read-file.js';
 import { resolveConfiguration } from './resolve.js';
-import { validatesStrictly } from './strict-validation.js';
 
 const resolve = (given: Readonly<Record<string, unknown>>) => resolveConfiguration(kubeletConfiguration, given);
 
@@ -149,18 +147,6 @@ test('rejects contradictory or invalid image pull settings', () => {
     assert.throws(() => readConfig(flags, { members }), ConfigError, JSON.stringify(members));
 });
 
-test('image pull credential verification is on by default for a new root directory, but not for one from an earlier release', async (t) => {
-  const dir = await mkdtemp(join(tmpdir(), 'flotilla-roots-'));
-  t.after(() => rm(dir, { recursive: true }));
-  markNewNode(join(dir, 'new'));
-  for (const name of ['new', 'old']) {
-    await mkdir(join(dir, name, 'pods'), { recursive: true });
-    markNewNode(join(dir, name));
-    assert.equal(predatesVerification(join(dir, name)), name === 'old');
-    assert.equal(validatesStrictly(join(dir, name)), name === 'new');
-  }
-});
-
 const rejectedByKubernetes: readonly (readonly [Readonly<Record<string, unknown>>, RegExp])[] = [
   [{ imageGCHighThresholdPercent: 70 }, /imageGCLowThresholdPercent must be less/],
   [{ imageMaximumGCAge: '1m' }, /imageMaximumGCAge must be greater/],
@@ -195,12 +181,9 @@ const rejectedByKubernetes: readonly (readonly [Readonly<Record<string, unknown>
 ];
 
 for (const [members, problem] of rejectedByKubernetes) {
-  test(`${JSON.stringify(members)} is an error, and a warning on an upgraded node`, () => {
+  test(`${JSON.stringify(members)} is an error`, () => {
     const given = { members, isGiven: (flag: string) => flag.startsWith('tls') };
     assert.throws(() => readConfig(flags, given), { name: 'ConfigError', message: problem });
-    const warnings: string[] = [];
-    readConfig(flags, { ...given, tolerate: (text) => warnings.push(text) });
-    assert.match(warnings.join(), problem);
   });
 }
 

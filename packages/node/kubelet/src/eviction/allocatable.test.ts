@@ -1,12 +1,8 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { test } from 'node:test';
 import type { AllPodsLimits } from '@flotilla/runtimes';
-import { defaultReservedMemory, keepsReservationsUnenforced } from '../configuration/allocatable-default.js';
+import { defaultReservedMemory } from '../configuration/allocatable-default.js';
 import { withFieldFlags } from '../configuration/field-flags.js';
-import { markNewNode } from '../configuration/image-pulls.js';
 import { eventOf, isReady } from '../testing/node-objects.js';
 import { isGone, scripted, spec, virtualNode } from '../testing/virtual-node.js';
 
@@ -43,39 +39,18 @@ test('a cgroup that cannot be limited is reported on the Node', async (t) => {
   assert.equal((await eventOf(node, 'FailedNodeAllocatableEnforcement')).message, 'read-only');
 });
 
-test('an upgraded node does not enforce its reservations until it opts in', (t) => {
-  const dir = mkdtempSync(join(tmpdir(), 'flotilla-allocatable-'));
-  t.after(() => rmSync(dir, { recursive: true }));
-  markNewNode(join(dir, 'new'));
-  for (const name of ['new', 'old']) mkdirSync(join(dir, name, 'pods'), { recursive: true });
-  markNewNode(join(dir, 'old'));
-  assert.equal(keepsReservationsUnenforced(join(dir, 'new'), reservations), false);
-  assert.equal(keepsReservationsUnenforced(join(dir, 'old'), reservations), true);
-  assert.equal(
-    keepsReservationsUnenforced(join(dir, 'old'), withFieldFlags(reservations, { enforceNodeAllocatable: 'pods' })),
-    false,
-  );
-});
-
 test('an empty --enforce-node-allocatable enforces nothing', () => {
   assert.deepEqual(withFieldFlags({}, { enforceNodeAllocatable: '' }), { enforceNodeAllocatable: [] });
 });
 
-test('the default reservation fits a small machine, yields to a configured one, and waits until an upgraded node opts in', (t) => {
-  const rootDir = mkdtempSync(join(tmpdir(), 'flotilla-allocatable-'));
-  t.after(() => rmSync(rootDir, { recursive: true }));
-  const warnings: string[] = [];
+test('the default reservation fits a small machine, and yields to a configured one', () => {
   const reserved = (memoryBytes: number, fields = {}, quantity = '768Mi') =>
-    defaultReservedMemory(fields, { quantity, memoryBytes, rootDir, warn: (message) => warnings.push(message) });
+    defaultReservedMemory(fields, { quantity, memoryBytes });
   assert.equal(reserved(8 * gibi), '768Mi');
   assert.equal(reserved(gibi), '341Mi');
   assert.equal(reserved(8 * gibi, { kubeReserved: { cpu: '1' } }), '768Mi');
   assert.equal(reserved(8 * gibi, { systemReserved: { memory: '0' } }), undefined);
   assert.throws(() => reserved(gibi, {}, 'much'), /invalid quantity "much"/);
-  mkdirSync(join(rootDir, 'pods'));
-  assert.equal(reserved(8 * gibi), undefined);
-  writeFileSync(/"touch (.*)"/.exec(warnings.join())![1]!, '');
-  assert.equal(reserved(8 * gibi), '768Mi');
 });
 
 test('added pods leave the allocatable memory unchanged', async (t) => {

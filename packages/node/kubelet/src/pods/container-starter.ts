@@ -40,8 +40,6 @@ export interface ContainerStarterOptions {
   nodeAllocatable(): Readonly<Record<string, string>>;
   /** Resolves when no backup is copying the pod's volumes. */
   untilStartable?(pod: Pod): Promise<void>;
-  /** @throws Error with the problem, unless the node keeps the lenient validation of an earlier release */
-  rejectUnlessUpgraded?(pod: Pod, problem: string): void;
   serviceEnv(pod: Pod): EnvEntry[];
   /** The container's volume mounts and kubelet-managed files. */
   mounts(pod: Pod, container: Container, place: ContainerSetup): Promise<Mount[]>;
@@ -163,8 +161,7 @@ export class ContainerStarter {
         readFile: async (volume, path) => {
           const directory = defined(place.volumes.get(volume), `volume ${volume}`);
           const text = await volumeAccess.run(`${directory}/${path}`, 'readVolumeFile', directory, path, envFileBytesMax);
-          if (text === undefined)
-            this.#options.rejectUnlessUpgraded?.(pod, `the env file ${path} does not exist; create it, even for an optional key`);
+          if (text === undefined) throw new Error(`the env file ${path} does not exist; create it, even for an optional key`);
           return text;
         },
       });

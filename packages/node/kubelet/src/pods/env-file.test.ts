@@ -57,7 +57,6 @@ test('fileKeyRef reads an emptyDir that the container does not mount, and nothin
 
 test('a container does not start without the file of an optional fileKeyRef', async (t) => {
   const node = await testNode(t);
-  await writeFile(join(node.rootDir, 'strict-validation'), '');
   await node.start();
   await until(() => node.node() !== undefined);
   node.assignRange('127.63.0.0/24');

@@ -6,7 +6,6 @@ import { PullRecords } from '@flotilla/images';
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import type { ApiWait } from '../api-wait.js';
 import type { KubeletConfig } from '../config.js';
-import { rejectUnlessUpgraded } from '../configuration/strict-validation.js';
 import type { NodeCredentials } from '../credentials/node-credentials.js';
 import type { DeviceManager } from '../devices/device-manager.js';
 import { ImagePuller } from '../images/image-puller.js';
@@ -145,8 +144,6 @@ export function createPodStarter({
     cgroups,
     seccompDefault: settings.seccompDefault,
     untilStartable,
-    rejectUnlessUpgraded: (pod, problem) =>
-      rejectUnlessUpgraded(rootDir, problem, (text) => events.record(pod, 'Warning', 'LegacyBehavior', text)),
     serviceEnv: (pod) => serviceEnv(services(), pod),
     mounts: async (pod, container, place) => [
       ...(await volumes.mounts(pod, container, place.volumes, place.env, place.features)),

@@ -11,7 +11,6 @@ export interface ManifestDirectoryOptions {
   /** A directory of manifests, or one manifest. It may not exist yet. */
   readonly path: string;
   readonly nodeName: string;
-  readonly isStrict?: boolean;
   /** Polling interval, in addition to file system events. */
   readonly everyMs: number;
   readonly clock: Clock;
@@ -46,6 +45,12 @@ export class ManifestDirectory {
     if (files === undefined) return this.#pods(); // The manifest path is unreadable, so keep the known pods.
     this.#known = new Map(files.flatMap((file) => this.#readFile(file)));
     return this.#pods();
+  }
+
+  /** Reads the manifests, and returns those without a pod, each with its problem. */
+  invalidFiles(): readonly (readonly [file: string, problem: string])[] {
+    this.read();
+    return [...this.#problems].filter(([file]) => this.#known.has(file) && this.#known.get(file)?.pod === undefined);
   }
 
   /**
@@ -107,14 +112,8 @@ export class ManifestDirectory {
     const before = this.#known.get(file);
     let text = '';
     try {
-      let problem: string | undefined;
-      text = decodeYaml(readFileSync(file), { report: (found) => (problem = found) });
+      text = decodeYaml(readFileSync(file));
       if (before?.text === text) return [[file, before]];
-      if (problem !== undefined) {
-        // An upgraded node would otherwise stop a pod that it was running.
-        if (this.#options.isStrict === true) throw new Error(problem);
-        this.#options.log.warn({ file, problem }, 'replacing invalid characters in a static pod manifest');
-      }
       return [[file, { text, pod: this.#parse(file, text) }]];
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException; // The cast is safe: `code` is optional, and node:fs errors have it.
@@ -132,8 +131,8 @@ export class ManifestDirectory {
   }
 
   #parse(file: string, text: string): Pod {
-    const { nodeName, isStrict, clock, log } = this.#options;
-    const { pod, warnings } = readManifest(text, { file, nodeName, isStrict, seenAt: timeText(clock.wallMs()) });
+    const { nodeName, clock, log } = this.#options;
+    const { pod, warnings } = readManifest(text, { file, nodeName, seenAt: timeText(clock.wallMs()) });
     this.#problems.delete(file);
     if (warnings.length > 0) log.warn({ file, warnings }, 'ignoring unknown fields in a static pod manifest');
     return pod;

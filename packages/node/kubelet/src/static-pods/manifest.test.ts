@@ -47,10 +47,8 @@ test('rejects a malformed or invalid manifest, and one that references API objec
   for (const [text, message] of cases) assert.throws(() => readManifest(text, origin), message, text);
 });
 
-test('parses a manifest as YAML 1.1, but keeps an unquoted no in a string field as a string, with a warning, unless strict', () => {
-  const text = `${web}  hostNetwork: yes\n  hostname: no\n  securityContext: {fsGroup: 0400}\n`;
-  const { pod, warnings } = readManifest(text, origin);
-  assert.deepEqual([pod.spec.hostNetwork, pod.spec.hostname, pod.spec.securityContext?.fsGroup], [true, 'no', 256]);
-  assert.deepEqual(warnings, ['spec.hostname: Kubernetes does not read no as a string; quote it']);
-  assert.throws(() => readManifest(text, { ...origin, isStrict: true }), /spec.hostname: .*quote it/);
+test('parses a manifest as YAML 1.1, and rejects an unquoted no in a string field', () => {
+  const { pod } = readManifest(`${web}  hostNetwork: yes\n  securityContext: {fsGroup: 0400}\n`, origin);
+  assert.deepEqual([pod.spec.hostNetwork, pod.spec.securityContext?.fsGroup], [true, 256]);
+  assert.throws(() => readManifest(`${web}  hostname: no\n`, origin), /spec.hostname: .*quote it/);
 });

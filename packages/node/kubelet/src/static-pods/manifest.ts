@@ -8,8 +8,6 @@ export interface ManifestOrigin {
   readonly nodeName: string;
   /** When the kubelet read the manifest, in RFC 3339 format, for the `kubernetes.io/config.seen` annotation. */
   readonly seenAt: string;
-  /** See `parsePodYaml`. */
-  readonly isStrict?: boolean | undefined;
 }
 
 export interface Manifest {
@@ -24,8 +22,8 @@ export interface Manifest {
  * @param text YAML or JSON
  * @throws Error that explains why the manifest is invalid
  */
-export function readManifest(text: string, { file, nodeName, seenAt, isStrict }: ManifestOrigin): Manifest {
-  const parsed = parsePodYaml(text, isStrict);
+export function readManifest(text: string, { file, nodeName, seenAt }: ManifestOrigin): Manifest {
+  const parsed = parsePodYaml(text);
   const { object, warnings: unknown, disabledFields = [] } = decodeObject(kinds.pods, parsed.value);
   const warnings = [...parsed.warnings, ...unknown, ...disabledFields];
   const pod = object as Draft<Pod>; // The cast is safe, because the object was decoded with the Pod schema.

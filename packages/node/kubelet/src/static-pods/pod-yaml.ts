@@ -3,19 +3,14 @@ import { isStringInYaml12, parseManifestDocuments } from '@flotilla/yaml';
 
 /**
  * Parses a static pod's manifest as kubectl would.
- * @param isStrict if false, an unquoted `no` or `on` in a string field stays a string, with a warning, so that an upgrade
- *   does not stop the pod. Kubernetes rejects it.
- * @throws YamlError
+ * @throws YamlError, or Error for an unquoted `no` or `on` in a string field
  */
-export function parsePodYaml(text: string, isStrict = false): { readonly value: unknown; readonly warnings: readonly string[] } {
+export function parsePodYaml(text: string): { readonly value: unknown; readonly warnings: readonly string[] } {
   const warnings: string[] = [];
   const keepsText = (path: readonly string[], scalar: string) => {
-    const isKept = isStringInYaml12(scalar) && isStringField(path);
-    if (!isKept) return false;
-    const problem = `${path.join('.')}: Kubernetes does not read ${scalar} as a string; quote it`;
-    if (isStrict) throw new Error(problem);
-    warnings.push(problem);
-    return true;
+    if (isStringInYaml12(scalar) && isStringField(path))
+      throw new Error(`${path.join('.')}: Kubernetes does not read ${scalar} as a string; quote it`);
+    return false;
   };
   const [first, ...others] = parseManifestDocuments(text, { keepsText });
   for (const { message, isMerged } of first?.duplicates ?? []) if (!isMerged) warnings.push(message);

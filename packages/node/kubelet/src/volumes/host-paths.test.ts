@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { VolumeMount } from '@flotilla/api';
@@ -59,14 +59,11 @@ test('a hostPath mount of / includes the per-node directories, unless it is bidi
   assert.deepEqual(await added({ ...root, mountPropagation: 'Bidirectional' }), []);
 });
 
-test('FileOrCreate needs its directory, except on an upgraded node, which warns', async (t) => {
-  const { dir, manager, warnings } = await open(t);
+test('FileOrCreate needs its directory', async (t) => {
+  const { dir, manager } = await open(t);
   const prepare = (name: string) =>
     manager.prepare(podWith([{ name: 'v', hostPath: { path: join(dir, name, 'file'), type: 'FileOrCreate' } }]));
-  await mkdir(join(dir, 'pods'), { recursive: true });
-  await prepare('upgraded');
-  assert.match(warnings.join(), /does not exist.*earlier release/);
-  await writeFile(join(dir, 'strict-validation'), '');
-  await prepare('upgraded');
+  await mkdir(join(dir, 'present'));
+  await prepare('present');
   await assert.rejects(prepare('new'), /add a volume of type DirectoryOrCreate/);
 });

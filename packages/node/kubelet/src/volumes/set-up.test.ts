@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
-import { statfs, writeFile } from 'node:fs/promises';
+import { statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import type { PersistentVolumeSpec } from '@flotilla/api';
@@ -35,11 +35,8 @@ test("a pod's volumes are mounted concurrently", async (t) => {
   assert.deepEqual([...paths.keys()], ['a', 'b']);
 });
 
-test('mount options of a hostPath PV cause a warning on an upgraded node, and a failure on a new one', async (t) => {
-  const { dir, manager, warnings } = await openWith(t, { hostPath: { path: '/' }, mountOptions: ['ro'] });
-  await manager.prepare(claimed);
-  assert.match(warnings.join(), /^PV disk: mount options are not supported/);
-  await writeFile(join(dir, 'check-mount-options'), '');
+test('mount options of a hostPath PV are rejected', async (t) => {
+  const { manager } = await openWith(t, { hostPath: { path: '/' }, mountOptions: ['ro'] });
   await assert.rejects(manager.prepare(claimed), /MountVolume.MountOptionSupport check failed for volume "disk"/);
 });
 

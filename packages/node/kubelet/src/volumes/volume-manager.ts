@@ -1,12 +1,10 @@
 import { readdir } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import type { Container, Pod, Volume } from '@flotilla/api';
 import { type Clock, errorMessage } from '@flotilla/base';
 import type { EnvEntry, Mount } from '@flotilla/runtimes';
 import { removeTree, unmountBelow, volumeAccess } from '@flotilla/runtimes';
 import { pathExists } from '@flotilla/system';
-import { mountOptionsMarker } from '../configuration/allocatable-default.js';
-import { rejectUnlessUpgraded } from '../configuration/strict-validation.js';
 import { KeyedLock } from '../keyed-lock.js';
 import type { PodLogs } from '../logs/pod-logs.js';
 import type { EventSink } from '../pod-model/event-sink.js';
@@ -136,15 +134,12 @@ export class VolumeManager {
   }
 
   #checkMountOptions(pod: Pod, { persistentVolumeName, local, hostPath }: SourcedVolume): void {
-    const { canMount, events, podsDir } = this.#options;
+    const { canMount, events } = this.#options;
     const warn = (why: string) => events.record(pod, 'Warning', 'FieldNotApplied', `PV ${persistentVolumeName}: ${why}`);
     if (local !== undefined && !canMount)
       warn('mount options are ignored, because this node lacks the privilege to mount; use a node that runs as root');
-    if (hostPath === undefined) return;
-
-    const problem = 'mount options are not supported for this volume type; remove them, or use a local volume';
-    if (pathExists(join(dirname(podsDir), mountOptionsMarker))) throw new StepError('options', problem);
-    warn(problem);
+    if (hostPath !== undefined)
+      throw new StepError('options', 'mount options are not supported for this volume type; remove them, or use a local volume');
   }
 
   /**
@@ -294,10 +289,6 @@ export class VolumeManager {
       version: new Date(clock.wallMs()).toISOString().replace(/[-:.TZ]/g, '_'),
       isRunning,
       fingerprints: this.#fingerprints,
-      rejectUnlessUpgraded: (problem) =>
-        rejectUnlessUpgraded(dirname(this.#options.podsDir), problem, (text) =>
-          events.record(pod, 'Warning', 'LegacyBehavior', text),
-        ),
       fsGroup: canMount && group !== undefined ? Number(group) : undefined,
       refreshFailed: (name, error) => events.record(pod, 'Warning', 'FailedMount', setUpFailure({ name }, error)),
     };

@@ -34,9 +34,8 @@ const kubelet: Layout = {
     'pods pods-limited pod-cidr pod-addresses pod-resources plugins plugins_registry device-plugins host images pki',
     'logs ended-logs runtime runtimes cri.json devices.json resource-claims.json terminating.json',
     'volume-bases volume-copies volume-restores volume-sizes.json',
-    'check-mount-options enforce-allocatable reserve-memory strict-validation verify-image-credentials',
-    // A machine that was upgraded from release 0.7 may still have this file.
-    'reserve-pod-memory',
+    // Releases up to 0.9 created these files.
+    'check-mount-options enforce-allocatable reserve-memory reserve-pod-memory strict-validation verify-image-credentials',
   ),
   directories: [[/^volumes$/, { names: 'volumes', isCommon: true }]],
 };

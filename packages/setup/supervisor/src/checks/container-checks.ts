@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
 import { errorMessage } from '@flotilla/base';
-import { composeCommand, type SavedCluster } from '@flotilla/cluster';
 import { canLimitResources, findOciRuntime, ociRuntimeVariable, tryContainer } from '@flotilla/runtimes/builtin';
 import { asRoot, installCommand } from '../system/install-command.js';
 import { namespacesProblem } from '../system/namespace-support.js';
@@ -75,26 +74,6 @@ export const userIds: Check = {
   },
 };
 
-/**
- * The file in a Compose node's state directory that enables limits on cgroup v1. Nodes of releases up to 0.5 lack it, because their
- * pods may be running above their limits.
- */
-export const enforceLimitsFile = 'enforce-limits';
-
-function composeLimitsProblem({ cluster, host }: SavedCluster): Problem {
-  const compose = composeCommand(cluster);
-  const optIn = `/var/lib/flotilla/${enforceLimitsFile}`;
-  if (!existsSync('/sys/fs/cgroup/cgroup.controllers') && !existsSync(optIn))
-    return {
-      cause: 'an earlier release created this node, and did not enforce limits on cgroup v1',
-      fix: `${compose} exec ${host} touch ${optIn} && ${compose} restart ${host}   # kills pods that exceed their memory limits`,
-    };
-  return {
-    cause: 'the container has no writable cgroup of its own with the cpu and memory controllers',
-    fix: 'use a Docker engine for which "docker info" shows "Cgroup Version: 2"',
-  };
-}
-
 export const resourceLimits: Check = {
   name: 'resource-limits',
   passed: 'The cgroup controllers for CPU and memory limits are available',
@@ -103,7 +82,11 @@ export const resourceLimits: Check = {
   async run(context) {
     if (context.runtime === 'process') return plainProcesses(context);
     if (canLimitResources()) return undefined;
-    if (context.saved?.cluster.compose !== undefined) return composeLimitsProblem(context.saved);
+    if (context.saved?.cluster.compose !== undefined)
+      return {
+        cause: 'the container has no writable cgroup of its own with the cpu and memory controllers',
+        fix: 'use a Docker engine for which "docker info" shows "Cgroup Version: 2"',
+      };
     if (isRoot())
       return {
         cause: 'cannot create a cgroup with the cpu and memory controllers',

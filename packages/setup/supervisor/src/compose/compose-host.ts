@@ -73,16 +73,15 @@ export class ComposeHost {
   /**
    * Creates the health file's directory and, on a node, prepares the container to run pods. Must run before
    * any process starts.
-   * @param isNew whether this is the host's first start
    */
-  prepare(isNew = false): void {
+  prepare(): void {
     const { state, cluster, print } = this.#options;
     mkdirSync(dirname(healthFile), { recursive: true });
 
     const others = addonHosts(cluster, 'dns').filter((host) => host !== this.#host && host.spare !== true);
     const nameServers = [this.#host, ...others.slice(0, 1)].map(({ address }) => address);
     const gateway = this.#host.address.replace(/\d+$/, '1');
-    if (cluster.nodes.includes(this.#host)) prepareNode({ state, isNew, nameServers, gateway, warn: print });
+    if (cluster.nodes.includes(this.#host)) prepareNode({ state, nameServers, gateway, warn: print });
   }
 
   /**

@@ -4,7 +4,6 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { errorMessage, ignoreCodes } from '@flotilla/base';
 import type { StateDir } from '@flotilla/cluster';
-import { enforceLimitsFile } from '../checks/container-checks.js';
 import { capOpenFiles } from './open-file-limit.js';
 
 const cgroupRoot = '/sys/fs/cgroup';
@@ -14,8 +13,6 @@ const moveAttemptsMax = 10;
 
 export interface NodePreparation {
   readonly state: StateDir;
-  /** True at the node's first start. */
-  readonly isNew: boolean;
   readonly nameServers: readonly string[];
   /** The gateway of the hosts' network, which is the machine if Docker runs on it. */
   readonly gateway: string;
@@ -23,8 +20,7 @@ export interface NodePreparation {
 }
 
 /** Prepares a Docker container to run pods. A step that fails disables only its own feature. */
-export function prepareNode({ state, isNew, nameServers, gateway, warn }: NodePreparation): void {
-  const optIn = join(state.root, enforceLimitsFile);
+export function prepareNode({ state, nameServers, gateway, warn }: NodePreparation): void {
   const steps = {
     'write the resolver settings for pods': () =>
       writeFileSync(state.resolvConf, podResolvConf(readFileSync('/etc/resolv.conf', 'utf8'), nameServers)),
@@ -39,10 +35,9 @@ export function prepareNode({ state, isNew, nameServers, gateway, warn }: NodePr
     'cap the limit of open files, which pods inherit': () => capOpenFiles(process.pid),
     'mount proc and sysfs, which pods with hostUsers: false need': mountUnmasked,
     'delegate the cgroup, which CPU and memory limits need': () => {
-      if (isNew) writeFileSync(optIn, '');
       // Only a cgroup v2 below the root has this file. A container without a cgroup namespace sees the machine's root.
       if (existsSync(`${cgroupRoot}/cgroup.type`)) delegateV2();
-      else if (existsSync(optIn)) delegateV1();
+      else delegateV1();
     },
   };
 

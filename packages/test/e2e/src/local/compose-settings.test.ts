@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { release } from 'node:os';
 import { join } from 'node:path';
@@ -23,7 +23,6 @@ import { composeHosts } from '../harness/requirements.js';
 const tests = fileRequires(systemChanges, composeHosts, program('docker-registry', 'openssl'));
 const { after, before, test } = tests;
 
-const cgroupV1 = feature('cgroup v1', () => !existsSync('/sys/fs/cgroup/cgroup.controllers'));
 const idMappedTmpfs = feature('Linux 6.3', () => release().localeCompare('6.3', 'en', { numeric: true }) >= 0);
 const manual = (text: string): string => docsBlock('packages/docs/try/compose.md', text);
 const laptop = clientAddresses.compose;
@@ -225,18 +224,6 @@ test('PostgreSQL runs as a non-root user with an exec probe, and keeps its rows 
   await compose('down');
   await compose('up', '-d', '--wait');
   await eventually('the rows are back', async () => assert.equal(await psql('select count(*) from t'), '100\n'), 90_000);
-});
-
-test('a node of an earlier release enforces limits on cgroup v1 once its owner opts in', requires(cgroupV1), async () => {
-  const status = () => project.shell('docker compose exec -T node-1 flotilla status 2>&1');
-  await project.shell('docker compose exec -T node-1 rm /var/lib/flotilla/enforce-limits; docker compose restart node-1');
-  const fix = await eventually(
-    'status names the fix',
-    async () => /docker compose .* touch [^#]*/.exec(await status())![0],
-    90_000,
-  );
-  await project.shell(fix.replace(' exec ', ' exec -T '));
-  await eventually('the warning is gone', async () => assert.doesNotMatch(await status(), /limits/), 90_000);
 });
 
 for (const [setting, message] of [

@@ -21,14 +21,12 @@ export const hostPath: VolumePlugin = {
   name: 'host-path',
   ownedByPod: false,
   handles: (volume) => volume.hostPath !== undefined,
-  async setUp({ hostPath: given = { path: '/' } }, _dir, { canMount, hostPaths, logs, rejectUnlessUpgraded }) {
+  async setUp({ hostPath: given = { path: '/' } }, _dir, { canMount, hostPaths, logs }) {
     const source = { ...given, path: await logs.hostPath(await hostPaths.locateHostPath(given.path)) };
     // A directory that the machine has, such as /run, may be missing among the node's private paths.
     const places = [given.path, source.path, hostPaths.privatePath(source.path)];
     if (given.type === 'FileOrCreate' && !(await Promise.all(places.map((path) => typeAt(dirname(path))))).some(Boolean))
-      rejectUnlessUpgraded(
-        `the directory of hostPath ${given.path} does not exist; add a volume of type DirectoryOrCreate for it`,
-      );
+      throw new Error(`the directory of hostPath ${given.path} does not exist; add a volume of type DirectoryOrCreate for it`);
     try {
       return await prepareHostPath(source);
     } catch (error) {

@@ -19,8 +19,6 @@ export interface SetUpContext extends PayloadContext {
   /** The `fingerprintOf` each volume directory after its last write. */
   readonly fingerprints: Map<string, string>;
   /** Reports that a volume could not be updated and keeps its previous content. */
-  /** @throws Error with the problem, unless the node keeps the lenient validation of an earlier release */
-  rejectUnlessUpgraded(problem: string): void;
   refreshFailed(volume: string, error: unknown): void;
 }
 

@@ -1,6 +1,7 @@
 import type { UpgradeCheck } from '../check.js';
 import { driverRolesCheck, namespaceUsersCheck, sessionRolesCheck } from './access.js';
 import { localBackendsCheck, sourceRangesCheck } from './networks.js';
+import { nodeFileChecks } from './node-files.js';
 import { matchConditionsCheck, oldBehaviorsCheck, policyScopeCheck, timingCheck } from './remaining.js';
 import { sharedSitesCheck, siteCertificatesCheck } from './sites.js';
 import { proxiedServersCheck, webhookCertificatesCheck } from './webhooks.js';
@@ -17,6 +18,7 @@ export const switchChecks: readonly UpgradeCheck[] = [
   sourceRangesCheck,
   sessionRolesCheck,
   driverRolesCheck,
+  ...nodeFileChecks,
   siteCertificatesCheck,
   namespaceUsersCheck,
   claimTemplatesCheck,

@@ -66,6 +66,7 @@ export const timingCheck = switchCheck({ name: 'KubernetesTiming', isBlocking: f
   {
     object: 'Namespace kube-system',
     cause:
-      "Kubernetes' timing is carried over as a setting. If you chose it only as the workaround of an advisory of 0.8 or 0.9, turn it off once every machine is upgraded; the notes of 0.10 say how",
+      "Kubernetes' timing is carried over as a setting. If you chose it only as the workaround of an advisory of 0.8 or 0.9, run the fix once every machine is upgraded",
+    fix: 'kubectl annotate namespace kube-system flotilla.local/timing-',
   },
 ]);

@@ -15,6 +15,7 @@ import { findingsOf } from '../../findings.js';
 import type { UpgradeSite } from '../check.js';
 import { imageProxyCheck } from '../image-proxy.js';
 import { switchChecks } from './index.js';
+import { memoryFindings, mountOptionFindings, type OldNode, sharedImageFindings } from './node-files.js';
 
 const allSwitches = `trusted-namespaces unowned-hostnames local-backends lenient-webhooks ignore-proxy-variables lenient-cel ambiguous-ips
   nonportable-input ignored-volume-settings single-family-source-ranges exec-with-get coarse-claim-status lenient-validating-policies`;
@@ -41,7 +42,7 @@ function setUp(t: TestContext, switches = allSwitches) {
   };
   keep(switches);
 
-  const saved = { version: '0.9.0', machine: { settings: { extraArgs: {}, serviceSubnet: '10.96.0.0/12' } } };
+  const saved = { version: '0.9.0', specs: [], machine: { settings: { extraArgs: {}, serviceSubnet: '10.96.0.0/12' } } };
   const site = { admin: cluster.client(), state: new StateDir(root), saved } as unknown as UpgradeSite;
   const found = async (isBlocking = true) => {
     const failed = await failedChecks(await findingsOf([...switchChecks, imageProxyCheck], site));
@@ -199,4 +200,50 @@ test('a proxy for HTTP alone blocks until its fix has run', async (t) => {
   execFileSync('sh', ['-c', fix]);
   assert.equal(await found(), '');
   assert.match(readFileSync(join(root, 'proxy.env'), 'utf8'), /^HTTPS_PROXY="http:\/\/user:secret@proxy.test:3128"$/m);
+});
+
+function nodeWith(cluster: FakeCluster, pods: readonly Persisted[], kubeletConfiguration?: object): OldNode {
+  const machine = { host: { name: 'n.1' }, taints: [], kubeletArgs: [], settings: { extraArgs: {}, kubeletConfiguration } };
+  const kubelet = { args: ['--default-reserved-memory=384Mi'] };
+  return { client: cluster.client(), machine, kubelet, pods, lacks: () => true } as unknown as OldNode;
+}
+
+test('a node blocks if its pods request or use more memory than will be allocatable', async (t) => {
+  const { cluster, put } = setUp(t);
+  put('Node', 'n.1', { status: { capacity: { memory: '2100Mi' }, allocatable: { memory: '2000Mi' } } });
+  const fixFor = async (memory: string, usedMebi: number, configuration?: object) => {
+    const pod = put('Pod', 'a/x', { spec: { containers: [{ resources: { requests: { memory } } }] } });
+    return (await memoryFindings(nodeWith(cluster, [pod], configuration), usedMebi * 2 ** 20))[0]?.fix ?? '';
+  };
+  assert.equal(await fixFor('1616Mi', 1_616), '');
+  assert.match(await fixFor('1800Mi', 0), /--set 'machines\.n\S+1\.kubelet\.kubeReserved\.memory=100Mi'/);
+  assert.match(await fixFor('0', 1_900), /memory=50Mi/);
+  assert.equal(await fixFor('1800Mi', 1_900, { systemReserved: { memory: '1Mi' } }), '');
+  assert.match(await fixFor('0', 2_050, { systemReserved: { memory: '1Mi' } }), /enforceNodeAllocatable/);
+});
+
+test('mount options block on a hostPath volume, and not on a local one', async (t) => {
+  const { cluster, put } = setUp(t);
+  const volumes = [{ persistentVolumeClaim: { claimName: 'data' } }];
+  const node = nodeWith(cluster, [put('Pod', 'a/x', { spec: { volumes }, status: { phase: 'Running' } })]);
+  put('PersistentVolumeClaim', 'a/data', { spec: { volumeName: 'disk' } });
+  put('PersistentVolume', 'disk', { spec: { local: { path: '/d' }, mountOptions: ['ro'] } });
+  assert.deepEqual(await mountOptionFindings(node), []);
+  put('PersistentVolume', 'disk', { spec: { hostPath: { path: '/d' }, mountOptions: ['ro'] } });
+  assert.equal((await mountOptionFindings(node))[0]?.object, 'PersistentVolume disk');
+});
+
+test("a pod blocks if it runs another's image without the login for its registry", async (t) => {
+  const { cluster, put } = setUp(t);
+  put('Secret', 'a/login', { data: { '.dockerconfigjson': btoa('{"auths":{"registry.test":{},"index.docker.io":{}}}') } });
+  const blocked = async (image: string) => {
+    const owner = put('Pod', 'a/x', {
+      spec: { containers: [{ image }], imagePullSecrets: [{ name: 'gone' }, { name: 'login' }] },
+    });
+    const guest = put('Pod', 'b/x', { spec: { containers: [{ image }] } });
+    return (await sharedImageFindings(nodeWith(cluster, [owner, guest]))).map(({ object }) => object);
+  };
+  assert.deepEqual(await blocked('registry.test/shop:1'), ['Pod b/x']);
+  assert.deepEqual(await blocked('public.test/shop:1'), []);
+  assert.deepEqual(await blocked('nginx:1'), []);
 });
