@@ -1,11 +1,11 @@
 import { isIP } from 'node:net';
-import { type CheckpointFlags, ConfigError } from '@flotilla/process';
+import { type CheckpointFlags, ConfigError, type MetricsClientFlags } from '@flotilla/process';
 import { type PodMode, podModes } from './cluster/watch-cluster.js';
 import { parseServerAddress, type ServerAddress } from './forward/server-address.js';
 import { labelBytesMax, lowerCase, type Name, nameBytesMax, parseName } from './wire/name.js';
 
 /** The flags as parsed by commander. */
-export interface Options extends CheckpointFlags {
+export interface Options extends CheckpointFlags, MetricsClientFlags {
   readonly kubeconfig?: string;
   readonly master?: string;
   readonly clientCidrs?: readonly string[];

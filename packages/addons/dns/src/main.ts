@@ -1,16 +1,20 @@
 import { isIPv6 } from 'node:net';
 import { resourceTypes } from '@flotilla/api';
+import type { Clock } from '@flotilla/base';
 import { afterLeavingService, InformerFactory } from '@flotilla/client';
 import { EventRecorder } from '@flotilla/controller-kit';
 import { connectWithCheckpoints } from '@flotilla/controller-kit/daemon';
 import {
   addCheckpointFlags,
+  addMetricsClientsFlag,
   booleanFlag,
+  clientFilter,
   type DaemonContext,
   defineDaemon,
   type HealthOptions,
   integerFlag,
   listFlag,
+  metricsRefusal,
   serveHealth,
 } from '@flotilla/process';
 import { addressOf, isUnspecified } from './cluster/addresses.js';
@@ -28,7 +32,6 @@ import { syncUpstreams } from './forward/upstreams.js';
 import { customConfigWaitMs } from './limits.js';
 import { withMachineName } from './machine-name.js';
 import { type Listener, servedMetrics } from './served-metrics.js';
-import { allowedClients } from './server/allowed-clients.js';
 import { Responder } from './server/responder.js';
 import { serveTcp } from './server/tcp-server.js';
 import { serveUdp } from './server/udp-server.js';
@@ -59,6 +62,7 @@ export const daemon = defineDaemon<Options>({
     integerFlag(command, 'cache-ttl', 'maximum time to cache upstream responses, in seconds', 30, { min: 0, max: 3_600 });
     command.option('--machine-address-file <file>', 'file with the address of host.flotilla.internal, in a local cluster');
     addCheckpointFlags(command);
+    addMetricsClientsFlag(command);
     integerFlag(command, 'healthz-port', 'port of the health, readiness and metrics endpoints', 9_153, { min: 0, max: 65_535 });
   },
   run,
@@ -96,7 +100,7 @@ async function run(options: Options, context: DaemonContext): Promise<void> {
   const synced = () => cluster.synced() && (custom.hasSynced || clock.monotonicMs() > customDueMs);
   const count = servedMetrics(context.metrics, serverLabel);
 
-  const isAllowed = allowedClients(options.clientCidrs ?? [], factory, clock);
+  const { isAllowed, refuseMetrics } = clientFilters(options, factory, clock);
   const servers = [];
   for (const address of options.bindAddress) {
     const responder = (proto: Transport) => {
@@ -105,7 +109,7 @@ async function run(options: Options, context: DaemonContext): Promise<void> {
     };
     const udp = await serveUdp(address, options.port, responder('udp'), log, isAllowed);
     const tcp = await serveTcp(address, options.port, responder('tcp'), isAllowed);
-    const health = { ...healthOf(synced, stopping), metrics: context.metrics, log };
+    const health = { ...healthOf(synced, stopping), metrics: context.metrics, refuseMetrics, log };
     servers.push(udp, tcp, await serveHealth({ address, port: options.healthzPort, ...health }));
   }
   // Set the upstream servers only after listening, so that a probe for forwarding loops can arrive back here.
@@ -122,6 +126,19 @@ async function run(options: Options, context: DaemonContext): Promise<void> {
   stopUpstreams();
   await Promise.all(servers.map((server) => server.close()));
   await client.close();
+}
+
+/** `--client-cidrs` keeps a node with a public address from being an open resolver. Without it, the Nodes are not watched. */
+function clientFilters(options: Options, factory: InformerFactory, clock: Clock) {
+  const { clientCidrs = [], metricsClientCidrs = [] } = options;
+  if (clientCidrs.length === 0) return { isAllowed: undefined, refuseMetrics: metricsRefusal(options, { clock }) };
+
+  const nodes = factory.informer(resourceTypes.nodes);
+  const deps = { clock, nodes: () => nodes.list() };
+  return {
+    isAllowed: clientFilter('client-cidrs', clientCidrs, deps),
+    refuseMetrics: metricsRefusal({ metricsClientCidrs: [...clientCidrs, ...metricsClientCidrs] }, deps),
+  };
 }
 
 function upstreamOf({ cacheTtl }: Options, serverLabel: string, context: DaemonContext) {

@@ -1,10 +1,12 @@
 import {
   addCheckpointFlags,
+  addMetricsClientsFlag,
   booleanFlag,
   type DaemonContext,
   defineDaemon,
   integerFlag,
   listFlag,
+  metricsRefusal,
   serveHealth,
 } from '@flotilla/process';
 import type { Options } from './options.js';
@@ -37,6 +39,7 @@ export const daemon = defineDaemon<Options>({
     integerFlag(command, 'http-port', 'port for HTTP', 80, { min: 0, max: 65_535 });
     integerFlag(command, 'https-port', 'port for HTTPS', 443, { min: 0, max: 65_535 });
     addCheckpointFlags(command);
+    addMetricsClientsFlag(command);
     integerFlag(command, 'healthz-port', 'port of the health and metrics server', 10_252, { min: 0, max: 65_535 });
     listFlag(command, 'publish-addresses', 'addresses to publish in the status of Ingresses and Gateways');
   },
@@ -45,7 +48,8 @@ export const daemon = defineDaemon<Options>({
 
 /** Each part uses only those above it, and reaches those below it through `cluster.events`. */
 async function run(options: Options, context: DaemonContext): Promise<void> {
-  const { log, metrics, signal: stopping } = context;
+  const { clock, log, metrics, signal: stopping } = context;
+  const refuseMetrics = metricsRefusal(options, { clock, nodes: () => cluster.accessWatches.watchNodes().list() });
   const cluster = await watchCluster(options, context);
   const { backends, audit } = resolveBackends(cluster, options.clusterDomain);
   const routes = compileRoutes(cluster, options.publishAddresses);
@@ -58,7 +62,14 @@ async function run(options: Options, context: DaemonContext): Promise<void> {
   await routes.load();
   await servers.listen();
   const checks = { shutdown: () => stopping.throwIfAborted() };
-  const health = await serveHealth({ address: options.bindAddress, port: options.healthzPort, checks, metrics, log });
+  const health = await serveHealth({
+    address: options.bindAddress,
+    port: options.healthzPort,
+    checks,
+    metrics,
+    refuseMetrics,
+    log,
+  });
   reports.startRepeating();
 
   await watching;

@@ -1,7 +1,7 @@
-import type { CheckpointFlags } from '@flotilla/process';
+import type { CheckpointFlags, MetricsClientFlags } from '@flotilla/process';
 
 /** The flags as parsed by commander. */
-export interface Options extends CheckpointFlags {
+export interface Options extends CheckpointFlags, MetricsClientFlags {
   readonly kubeconfig?: string;
   readonly master?: string;
   readonly grantedSecrets?: boolean;

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { errorMessage } from '@flotilla/base';
-import { ConfigError } from '@flotilla/process';
+import { ConfigError, type MetricsClientFlags } from '@flotilla/process';
 import { type Address, parseAddress } from './address.js';
 import { type BackendSection, checkServers, parseBackendSection } from './backend-section.js';
 import { readBalance } from './balance.js';
@@ -13,7 +13,7 @@ import { type Login, readLogin } from './stats-login.js';
 import type { VirtualIpConfig } from './virtual-ip/virtual-ip-config.js';
 
 /** The flags as parsed by commander. */
-export interface Options {
+export interface Options extends MetricsClientFlags {
   readonly haproxyConfig?: string;
   readonly keepalivedConfig?: string;
   readonly check?: boolean;

@@ -1,12 +1,15 @@
 import { writeFileSync } from 'node:fs';
 import { errorMessage, type Logger } from '@flotilla/base';
 import {
+  addMetricsClientsFlag,
   ConfigError,
   type DaemonContext,
   defineDaemon,
   durationFlag,
   integerFlag,
   listFlag,
+  type MetricsRefusal,
+  metricsRefusal,
   reloadingFile,
 } from '@flotilla/process';
 import { balances } from './balance.js';
@@ -79,6 +82,7 @@ export const daemon = defineDaemon<Options>({
       'address for the statistics page, /stats.json, /metrics and /healthz; "" disables them',
       '127.0.0.1:8404',
     );
+    addMetricsClientsFlag(command);
   },
   run,
 });
@@ -86,13 +90,14 @@ export const daemon = defineDaemon<Options>({
 async function run(options: Options, context: DaemonContext, isGiven?: (option: string) => boolean): Promise<void> {
   const { clock, log } = context;
   const config = readConfig(options, isGiven, (message) => log.warn({}, message));
+  const refuseMetrics = metricsRefusal(options, { clock });
   if (options.check === true) return log.info({}, 'the configuration is valid');
   // Name the process "haproxy", because common keepalived.conf health scripts run "killall -0 haproxy" or "pidof haproxy".
   if (options.haproxyConfig !== undefined) process.title = 'haproxy';
   const check = { path: options.healthCheckPath, timeoutMs: options.healthCheckTimeout, ca: config.healthCheckCa };
   const proxies = new Proxies(config.proxies, check, context);
   if (options.virtualIp !== undefined || bindsVirtualIp(config)) allowNonlocalBind();
-  const stats = await serveAllStats(config, proxies, context);
+  const stats = await serveAllStats(config, proxies, refuseMetrics, context);
   await proxies.start();
   const follow = followFiles(options, proxies, log);
   const { virtualIp } = config;
@@ -109,7 +114,12 @@ async function run(options: Options, context: DaemonContext, isGiven?: (option: 
   await Promise.all(stats.map((server) => server.close()));
 }
 
-async function serveAllStats(config: Config, proxies: Proxies, { metrics, log }: DaemonContext): Promise<readonly StatsServer[]> {
+async function serveAllStats(
+  config: Config,
+  proxies: Proxies,
+  refuseMetrics: MetricsRefusal,
+  { metrics, log }: DaemonContext,
+): Promise<readonly StatsServer[]> {
   if (config.stats === undefined && config.statsListeners.length === 0) return [];
   const { serveStats, serveStatsListener } = await import('./stats-server.js');
   const read = () => proxies.stats();
@@ -119,8 +129,8 @@ async function serveAllStats(config: Config, proxies: Proxies, { metrics, log }:
   };
   const { stats: address, statsLogin: login } = config;
   return Promise.all([
-    ...(address === undefined ? [] : [serveStats(address, { read, checks: { backends }, metrics, log, login })]),
-    ...config.statsListeners.map((listener) => serveStatsListener(listener, { read, log })),
+    ...(address === undefined ? [] : [serveStats(address, { read, checks: { backends }, metrics, log, login, refuseMetrics })]),
+    ...config.statsListeners.map((listener) => serveStatsListener(listener, { read, log, refuseMetrics })),
   ]);
 }
 

@@ -26,7 +26,10 @@ test('serves the backend state as HTML, JSON and Prometheus metrics, with health
       throw new Error('no backend is up');
     },
   };
-  const server = await serveStats({ host: '127.71.0.3', port: 0 }, { read, checks, metrics, log: silentLogger });
+  const server = await serveStats(
+    { host: '127.71.0.3', port: 0 },
+    { read, checks, metrics, log: silentLogger, refuseMetrics: () => undefined },
+  );
   t.after(() => server.close());
   const get = async (path: string) => {
     const response = await fetch(`http://127.71.0.3:${server.port}${path}`);
@@ -45,7 +48,13 @@ test('serves the backend state as HTML, JSON and Prometheus metrics, with health
 });
 
 test('--stats-auth protects stats and metrics, but not the health endpoints', async (t) => {
-  const deps = { read: () => assert.fail(), checks: {}, metrics: createMetrics(), log: silentLogger };
+  const deps = {
+    read: () => assert.fail(),
+    checks: {},
+    metrics: createMetrics(),
+    log: silentLogger,
+    refuseMetrics: () => 'public',
+  };
   const login = { user: 'admin', password: 'a:b' };
   const server = await serveStats({ host: '127.71.0.3', port: 0 }, { ...deps, login });
   t.after(() => server.close());
@@ -60,6 +69,14 @@ test('--stats-auth protects stats and metrics, but not the health endpoints', as
   assert.deepEqual(await Promise.all([get('/metrics', 'admin:a:b'), get('/healthz'), get('/readyz')]), [200, 200, 200]);
 });
 
+test('without a login, a public client gets only the health endpoints', async (t) => {
+  const deps = { read: () => assert.fail(), checks: {}, metrics: createMetrics(), log: silentLogger };
+  const server = await serveStats({ host: '127.71.0.3', port: 0 }, { ...deps, refuseMetrics: () => 'public' });
+  t.after(() => server.close());
+  const get = async (path: string) => (await fetch(`http://127.71.0.3:${server.port}${path}`)).status;
+  assert.deepEqual(await Promise.all(['/', '/stats.json', '/metrics', '/readyz'].map(get)), [403, 403, 403, 200]);
+});
+
 test('fails with a bind error if the stats port is in use', async (t) => {
   const other = createServer();
   other.listen(0, '127.71.0.3');
@@ -69,7 +86,7 @@ test('fails with a bind error if the stats port is in use', async (t) => {
   await assert.rejects(
     serveStats(
       { host: '127.71.0.3', port },
-      { read: () => assert.fail(), checks: {}, metrics: createMetrics(), log: silentLogger },
+      { read: () => assert.fail(), checks: {}, metrics: createMetrics(), log: silentLogger, refuseMetrics: () => 'public' },
     ),
     { name: 'ConfigError', message: `listen tcp 127.71.0.3:${port}: bind: address already in use` },
   );

@@ -1,8 +1,16 @@
-import { createServer, STATUS_CODES } from 'node:http';
+import { createServer, type IncomingMessage, STATUS_CODES } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Logger } from '@flotilla/base';
 import { createApp, rejectionCode } from '@flotilla/http/server';
-import { type HealthCheck, listen, type Metrics, metricsText, requestUrl, runChecks } from '@flotilla/process';
+import {
+  type HealthCheck,
+  listen,
+  type Metrics,
+  type MetricsRefusal,
+  metricsText,
+  requestUrl,
+  runChecks,
+} from '@flotilla/process';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { Address } from './address.js';
 import type { StatsListener } from './haproxy/directives.js';
@@ -17,6 +25,8 @@ export interface StatsServerDeps {
   readonly log: Logger;
   /** The basic authentication credentials that every path except the health endpoints requires. */
   readonly login?: Login | undefined;
+  /** Who may read those paths if they need no login. */
+  readonly refuseMetrics: MetricsRefusal;
 }
 
 export interface StatsServer {
@@ -40,11 +50,11 @@ const healthPaths = ['/healthz', '/livez', '/readyz'];
  * Serves `/` (HTML), `/stats.json`, `/metrics`, `/healthz`, `/livez` and `/readyz`.
  * @throws ConfigError when the address cannot be bound
  */
-export function serveStats(address: Address, { read, checks, metrics, log, login }: StatsServerDeps): Promise<StatsServer> {
+export function serveStats(address: Address, deps: StatsServerDeps): Promise<StatsServer> {
+  const { read, checks, metrics, log, login, refuseMetrics } = deps;
   const app = statsApp(log, ({ method, routeOptions, raw }) => {
     if (method !== 'GET' && method !== 'HEAD') throw new Rejection(405, 'method not allowed');
-    if (login !== undefined && !healthPaths.includes(routeOptions.url ?? '') && !mayReadStats(raw, [login]))
-      throw new Rejection(401, 'login required');
+    if (!healthPaths.includes(routeOptions.url ?? '')) admitReader(raw, login === undefined ? [] : [login], refuseMetrics);
   });
   app.setNotFoundHandler(() => Promise.reject(new Rejection(404, '404 page not found')));
   app.get('/', (_request, reply) => reply.type(html).send(renderPage(read())));
@@ -66,13 +76,13 @@ export function serveStats(address: Address, { read, checks, metrics, log, login
  */
 export function serveStatsListener(
   listener: StatsListener,
-  { read, log }: Pick<StatsServerDeps, 'read' | 'log'>,
+  { read, log, refuseMetrics }: Pick<StatsServerDeps, 'read' | 'log' | 'refuseMetrics'>,
 ): Promise<StatsServer> {
   const { address, uri, logins, refreshMs, monitorUri } = listener;
   const app = statsApp(log, ({ url, raw }) => {
     if (url === monitorUri) return;
     if (uri === undefined || !url.startsWith(uri)) throw new Rejection(503, 'no server for this path');
-    if (!mayReadStats(raw, logins)) throw new Rejection(401, 'login required');
+    admitReader(raw, logins, refuseMetrics);
   });
   app.all('/*', async ({ url }, reply) => {
     if (url === monitorUri) return reply.type('text/plain').send('ok\n');
@@ -80,6 +90,13 @@ export function serveStatsListener(
     return reply.type(html).send(renderPage(read(), refreshMs, false));
   });
   return start(app, address);
+}
+
+/** @throws Rejection */
+function admitReader(request: IncomingMessage, logins: readonly Login[], refuseMetrics: MetricsRefusal): void {
+  if (!mayReadStats(request, logins)) throw new Rejection(401, 'login required');
+  const refusal = logins.length === 0 ? refuseMetrics(request.socket) : undefined;
+  if (refusal !== undefined) throw new Rejection(403, refusal.trimEnd());
 }
 
 function statsApp(log: Logger, admit: (request: FastifyRequest) => void): FastifyInstance {

@@ -49,6 +49,7 @@ export interface StoreFlags {
   readonly autoCompactionMode: string;
   readonly autoCompactionRetention: string;
   readonly listenMetricsUrls?: string;
+  readonly metricsClientCidrs?: readonly string[];
   readonly experimentalInitialCorruptCheck: boolean;
   readonly experimentalCorruptCheckTime: number;
   readonly snapshotScheduleInterval: number;
@@ -83,6 +84,7 @@ export interface StoreConfig {
   readonly advertiseClientUrls: readonly string[];
   readonly listenPeerUrls: readonly URL[];
   readonly listenMetricsUrls: readonly URL[];
+  readonly metricsClientCidrs: readonly string[];
   readonly clientTls: TlsConfig | undefined;
   readonly peerTls: TlsConfig | undefined;
   readonly heartbeatMs: number;
@@ -155,6 +157,7 @@ export function readConfig(flags: StoreFlags): StoreConfig {
     advertiseClientUrls: splitList(advertise),
     listenPeerUrls,
     listenMetricsUrls,
+    metricsClientCidrs: flags.metricsClientCidrs ?? [],
     clientTls,
     peerTls,
     heartbeatMs,

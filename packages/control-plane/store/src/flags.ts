@@ -1,4 +1,4 @@
-import { booleanFlag, durationFlag, integerFlag, listFlag } from '@flotilla/process';
+import { addMetricsClientsFlag, booleanFlag, durationFlag, integerFlag, listFlag } from '@flotilla/process';
 import type { Command } from 'commander';
 import { requestBytesCeiling, requestBytesMax } from './limits.js';
 
@@ -22,6 +22,7 @@ function addMemberFlags(command: Command): void {
     .option('--advertise-client-urls <urls>', 'client URLs to advertise (default: --listen-client-urls)')
     .option('--listen-peer-urls <urls>', 'URLs at which this member accepts its peers', 'http://localhost:2380')
     .option('--listen-metrics-urls <urls>', 'additional URLs to serve /metrics and /health on');
+  addMetricsClientsFlag(command);
 }
 
 function addClusterFlags(command: Command): void {

@@ -1,6 +1,6 @@
 import { type Cancel, errorMessage } from '@flotilla/base';
 import { type Lessor, MvccStore } from '@flotilla/mvcc';
-import { ConfigError, type DaemonContext } from '@flotilla/process';
+import { ConfigError, type DaemonContext, metricsRefusal } from '@flotilla/process';
 import type { Tracer } from '@flotilla/tracing';
 import { Alarms } from './alarms.js';
 import { startAutoCompaction } from './auto-compaction.js';
@@ -20,6 +20,7 @@ import type { QueryMember } from './node/membership-changes.js';
 import { registerNodeMetrics } from './node/node-metrics.js';
 import { type ClientServer, serveClients } from './server/index.js';
 import { handleTtlRequest, leaseTtlPath } from './server/lease-clock.js';
+import { storedNodes } from './server/stored-nodes.js';
 import { startSnapshotSchedule } from './snapshot/snapshot-schedule.js';
 
 export interface RunningStore {
@@ -193,6 +194,7 @@ async function serve(
     ask,
     listenClientUrls: config.listenClientUrls,
     listenMetricsUrls: config.listenMetricsUrls,
+    refuseMetrics: metricsRefusal(config, { clock, nodes: () => storedNodes(member.store) }),
     ...(tls === undefined
       ? {}
       : {

@@ -52,10 +52,17 @@ export { type Koffi, loadKoffi } from './native/load-koffi.js';
 export { feedWatchdog, notifyReady } from './native/notify-ready.js';
 export { type ReloadingFile, reloadingConfig, reloadingFile } from './reloading/reloading-file.js';
 export { type FileWatch, filePollIntervalMs, watchFiles } from './reloading/watch-files.js';
+export { clientFilter, type IsAllowed, type NodeAddresses } from './serving/client-filter.js';
 export { type HealthCheck, type HealthOptions, type HealthServer, runChecks, serveHealth } from './serving/health.js';
 export { HealthMetrics } from './serving/health-metrics.js';
 export { bufferTlsInput, listen, listenBacklog } from './serving/listen.js';
 export { listenError } from './serving/listen-error.js';
+export {
+  addMetricsClientsFlag,
+  type MetricsClientFlags,
+  type MetricsRefusal,
+  metricsRefusal,
+} from './serving/metrics-clients.js';
 export { requestUrl } from './serving/request-url.js';
 export { addDelegatedAccessFlags, addServingFlags, type ServingFlags, servingOptions } from './serving/serving-flags.js';
 export { type ZPages, zPages } from './serving/z-pages.js';

@@ -1,10 +1,10 @@
 import { hostname } from 'node:os';
 import { type Ipv4Range, ofFamily, parseCidr, parseIpv4Range, type Subnet, splitCidrs, subnetOf } from '@flotilla/base';
-import { type CheckpointFlags, ConfigError, type IgnoredSetting } from '@flotilla/process';
+import { type CheckpointFlags, ConfigError, type IgnoredSetting, type MetricsClientFlags } from '@flotilla/process';
 import { firstAddress, ipFamily, isLoopback } from './plan/ip-address.js';
 
 /** The flags as parsed by commander. */
-export interface Options extends CheckpointFlags {
+export interface Options extends CheckpointFlags, MetricsClientFlags {
   readonly kubeconfig?: string;
   readonly master?: string;
   readonly hostnameOverride?: string;

@@ -1,5 +1,6 @@
 import {
   addCheckpointFlags,
+  addMetricsClientsFlag,
   booleanFlag,
   ConfigError,
   type DaemonContext,
@@ -72,6 +73,7 @@ export const daemon = defineDaemon<Options & WireguardFlags>({
       'probe the pod network and DNS, avoid unreachable nodes, and leave the results here for the kubelet',
     );
     addWireguardFlags(command);
+    addMetricsClientsFlag(command);
     booleanFlag(command, 'cleanup', "remove the proxy's rules and routes, and exit", false);
     command
       .command('check')

@@ -1,8 +1,8 @@
 import { createServer, type Socket } from 'node:net';
+import type { IsAllowed } from '@flotilla/process';
 import { listen } from '@flotilla/process';
 import { connectionIdleMs, connectionQueriesMax, connectionsMax } from '../limits.js';
 import { Deframer, frame } from '../wire/frames.js';
-import type { IsAllowed } from './allowed-clients.js';
 import type { Responder } from './responder.js';
 import type { DnsServer } from './udp-server.js';
 

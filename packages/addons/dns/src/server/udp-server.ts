@@ -2,9 +2,9 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { isIPv6 } from 'node:net';
 import { type Logger, parseAddress } from '@flotilla/base';
+import type { IsAllowed } from '@flotilla/process';
 import { listenError } from '@flotilla/process';
 import { addressPollMs } from '../limits.js';
-import type { IsAllowed } from './allowed-clients.js';
 import { hostAddresses } from './host-addresses.js';
 import type { Responder } from './responder.js';
 

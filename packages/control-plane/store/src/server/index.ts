@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import type { Clock, Logger, Random } from '@flotilla/base';
 import type { Lessor, MvccStore } from '@flotilla/mvcc';
-import { ConfigError, type Metrics, reloadingTls, type TlsMaterial, type TlsPaths } from '@flotilla/process';
+import { ConfigError, type Metrics, type MetricsRefusal, reloadingTls, type TlsMaterial, type TlsPaths } from '@flotilla/process';
 import { type MemberReport, memberReportPath } from '@flotilla/store-client';
 import type { Tracer } from '@flotilla/tracing';
 import type { Alarms } from '../alarms.js';
@@ -29,6 +29,8 @@ export interface ServeClientsOptions {
   readonly listenClientUrls: readonly URL[];
   /** `--listen-metrics-urls`: additional listeners that serve only /metrics, /version and the health endpoints. */
   readonly listenMetricsUrls?: readonly URL[];
+  /** Who may read /metrics without a client certificate. */
+  readonly refuseMetrics: MetricsRefusal;
   /** The paths of the TLS certificate and key files, required for https URLs. The files are reloaded when they change. */
   readonly tls?: {
     readonly cert: string;
@@ -98,7 +100,7 @@ export async function serveClients(options: ServeClientsOptions): Promise<Client
   });
 
   const native = new NativeServer(service, log);
-  const pages = new MonitoringEndpoints(service, metrics, clock, log);
+  const pages = new MonitoringEndpoints(service, options);
   // The gateway and gRPC are loaded on first use, because they cost start-up time and memory.
   let gateway: Promise<Gateway> | undefined;
   let grpc: Promise<GrpcServer> | undefined;

@@ -1,6 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { Clock, Logger } from '@flotilla/base';
-import { flotillaVersion, type Metrics, metricsText } from '@flotilla/process';
+import type { TLSSocket } from 'node:tls';
+import { type Clock, type Logger, verifiedSubject } from '@flotilla/base';
+import { flotillaVersion, type Metrics, type MetricsRefusal, metricsText } from '@flotilla/process';
 import type { ClientService } from './client-service.js';
 import { HealthChecks } from './health-checks.js';
 import { clusterVersion, etcdVersion } from './limits.js';
@@ -9,6 +10,13 @@ interface Page {
   readonly status: number;
   readonly type: string;
   readonly body: string;
+}
+
+interface MonitoringDeps {
+  readonly metrics: Metrics;
+  readonly refuseMetrics: MetricsRefusal;
+  readonly clock: Clock;
+  readonly log: Logger;
 }
 
 const json = (status: number, body: object): Page => ({ status, type: 'application/json', body: JSON.stringify(body) });
@@ -21,10 +29,12 @@ const text = (status: number, body: string): Page => ({ status, type: 'text/plai
 export class MonitoringEndpoints {
   readonly #service: ClientService;
   readonly #metrics: Metrics;
+  readonly #refuseMetrics: MetricsRefusal;
   readonly #checks: HealthChecks;
   readonly #log: Logger;
 
-  constructor(service: ClientService, metrics: Metrics, clock: Clock, log: Logger) {
+  constructor(service: ClientService, { metrics, refuseMetrics, clock, log }: MonitoringDeps) {
+    this.#refuseMetrics = refuseMetrics;
     this.#service = service;
     this.#metrics = metrics;
     this.#checks = new HealthChecks(service, clock);
@@ -37,7 +47,7 @@ export class MonitoringEndpoints {
    */
   serve(request: IncomingMessage, response: ServerResponse): boolean {
     const [path = '', query = ''] = (request.url ?? '').split('?');
-    const page = this.#page(path);
+    const page = this.#page(path, request);
     if (page === undefined) return false;
     if (request.method !== 'GET') {
       response.writeHead(405, { allow: 'GET', 'content-type': 'text/plain; charset=utf-8' }).end('Method Not Allowed\n');
@@ -53,7 +63,7 @@ export class MonitoringEndpoints {
     return true;
   }
 
-  #page(path: string): ((query: URLSearchParams) => Promise<Page>) | undefined {
+  #page(path: string, request: IncomingMessage): ((query: URLSearchParams) => Promise<Page>) | undefined {
     switch (path) {
       case '/health':
         return (query) => this.#health(query);
@@ -62,7 +72,7 @@ export class MonitoringEndpoints {
       case '/version/flotilla':
         return async () => json(200, { version: flotillaVersion });
       case '/metrics':
-        return () => this.#scrape();
+        return () => this.#scrape(request);
     }
     const [, endpoint, only] = /^\/(livez|readyz)(?:\/(\w+))?$/.exec(path) ?? [];
     if (endpoint !== 'livez' && endpoint !== 'readyz') return undefined;
@@ -77,7 +87,11 @@ export class MonitoringEndpoints {
     return reason === undefined ? json(200, { health: 'true', reason: '' }) : json(503, { health: 'false', reason });
   }
 
-  async #scrape(): Promise<Page> {
+  async #scrape({ socket }: IncomingMessage): Promise<Page> {
+    // The cast is safe, because only TLS sockets have `encrypted`.
+    const hasCertificate = 'encrypted' in socket && verifiedSubject(socket as TLSSocket) !== undefined;
+    const refusal = hasCertificate ? undefined : this.#refuseMetrics(socket);
+    if (refusal !== undefined) return text(403, refusal);
     return { status: 200, type: this.#metrics.registry.contentType, body: await metricsText(this.#metrics) };
   }
 

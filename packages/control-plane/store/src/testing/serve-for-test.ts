@@ -49,6 +49,7 @@ export async function serveForTest(
     electionMs?: number;
     tracer?: Tracer;
     clock?: Clock;
+    refuseMetrics?: () => string;
   } = {},
 ) {
   const member = options.member ?? new FakeMember();
@@ -59,6 +60,7 @@ export async function serveForTest(
     listenClientUrls: [new URL(`${scheme}://127.0.0.1:${options.port ?? 0}`)],
     listenMetricsUrls: [new URL('http://127.0.0.1:0')],
     ...(options.tls === true && { tls: serverTls(options.clientCertAuth ?? true) }),
+    refuseMetrics: options.refuseMetrics ?? (() => undefined),
     maxRequestBytes: 1_572_864,
     quotaBytes: options.quotaBytes ?? 0,
     watchProgressMs: options.watchProgressMs ?? 600_000,

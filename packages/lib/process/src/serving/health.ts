@@ -6,6 +6,7 @@ import { errorMessage, type Logger, verifiedSubject } from '@flotilla/base';
 import { trackSockets } from '@flotilla/system';
 import type { Metrics } from '../metrics/metrics.js';
 import { metricsText } from '../metrics/metrics-text.js';
+import { systemClock } from '../system-clock.js';
 import { followTls } from '../tls/follow-tls.js';
 import { explainPlainHttp } from '../tls/plain-http.js';
 import { selfSignedTls } from '../tls/self-signed-tls.js';
@@ -13,6 +14,7 @@ import { type ReloadingTls, reloadingTls } from '../tls/tls.js';
 import type { TlsPolicy } from '../tls/tls-policy.js';
 import { HealthMetrics } from './health-metrics.js';
 import { listen } from './listen.js';
+import { type MetricsRefusal, metricsRefusal } from './metrics-clients.js';
 import { requestUrl } from './request-url.js';
 import type { ZPages } from './z-pages.js';
 
@@ -36,6 +38,8 @@ export interface HealthOptions {
   readonly pages?: Readonly<Record<string, (request: IncomingMessage) => HealthPage | Promise<HealthPage> | undefined>>;
   /** Absent: `/metrics` and `/metrics/slis` are not served. */
   readonly metrics?: Metrics;
+  /** Who may read metrics that need no credentials. By default, this host and private addresses may. */
+  readonly refuseMetrics?: MetricsRefusal;
   /** Where the results of checks are recorded, if two servers share them. */
   readonly healthMetrics?: HealthMetrics;
   /**
@@ -63,7 +67,8 @@ export interface HealthServer {
   close(): Promise<void>;
 }
 
-const protectedPaths: ReadonlySet<string> = new Set(['/metrics', HealthMetrics.path, '/flagz', '/statusz']);
+const metricsPaths: readonly string[] = ['/metrics', HealthMetrics.path];
+const protectedPaths: ReadonlySet<string> = new Set([...metricsPaths, '/flagz', '/statusz']);
 const roots: ReadonlySet<string> = new Set(['/healthz', '/livez', '/readyz']);
 
 /**
@@ -73,9 +78,10 @@ const roots: ReadonlySet<string> = new Set(['/healthz', '/livez', '/readyz']);
  * @throws ConfigError when the port cannot be bound
  */
 export async function serveHealth(options: HealthOptions): Promise<HealthServer> {
-  const { healthMetrics = new HealthMetrics() } = options;
+  const { healthMetrics = new HealthMetrics(), refuseMetrics = metricsRefusal(undefined, { clock: systemClock }) } = options;
+  const complete = { ...options, refuseMetrics };
   const handle = (request: IncomingMessage, response: ServerResponse) => {
-    answer(options, healthMetrics, request, response).catch((error: unknown) => {
+    answer(complete, healthMetrics, request, response).catch((error: unknown) => {
       options.log.warn({ err: error, url: request.url }, 'health request failed');
       response.destroy();
     });
@@ -157,13 +163,16 @@ async function answer(
  * `authorizeCertificates` is set, so that scraping works without an API server.
  */
 async function refusalOf(
-  { tls, delegation, access, zPages }: HealthOptions,
+  { tls, delegation, access, zPages, refuseMetrics }: HealthOptions,
   request: IncomingMessage,
   path: string,
 ): Promise<HealthPage | undefined> {
-  if (zPages?.has(path) && tls?.clientCa === undefined && delegation === undefined && !isLocal(request.socket)) {
+  const hasNoAuthentication = tls?.clientCa === undefined && delegation === undefined;
+  if (hasNoAuthentication && zPages?.has(path) && !isLocal(request.socket))
     return { code: 403, text: `Forbidden: ${path} is served only to clients on the same host\n` };
-  }
+  const refusal = hasNoAuthentication && metricsPaths.includes(path) ? refuseMetrics?.(request.socket) : undefined;
+  if (refusal !== undefined) return { code: 403, text: refusal };
+
   const matches = (open: string) => (open.endsWith('*') ? path.startsWith(open.slice(0, -1)) : path === open);
   const isOpen = delegation?.openPaths.some(matches) ?? (tls?.clientCa === undefined || !protectedPaths.has(path));
   const socket = request.socket as TLSSocket; // The cast is safe, because `socket` is used only if TLS is configured.

@@ -116,3 +116,11 @@ test('a machine reserves memory for its own processes, and disk space for its st
   assert.ok(argsOf({ ...first, controlPlane: false }, 'kubelet').includes('--default-reserved-memory=384Mi'));
   assert.ok(argsOf(first, 'store').includes('--disk-reserve-bytes=134217728'));
 });
+
+test('metricsClientCidrs reaches each daemon whose metrics need no credentials', () => {
+  const machine = { ...first, settings: { ...settings, virtualIp: '10.0.0.10', metricsClientCidrs: ['198.51.100.7/32'] } };
+  const admitting = machineProcesses(machine, { pki: '/p', data: '/d' })
+    .filter(({ args }) => args.includes('--metrics-client-cidrs=198.51.100.7/32'))
+    .map(({ component }) => component);
+  assert.deepEqual(admitting, ['store', 'loadbalancer', 'dns', 'gateway', 'proxy']);
+});

@@ -65,6 +65,8 @@ export interface ClusterSettings {
   readonly network?: NetworkSettings;
   /** Set by `init --disable`. */
   readonly disabledAddons?: readonly AddonName[];
+  /** The public addresses that may read the metrics that need no credentials. */
+  readonly metricsClientCidrs?: readonly string[];
 }
 
 /**
@@ -234,9 +236,11 @@ function machineArgs(machine: Machine, { cluster, paths }: Plan): ExtraArgs {
   const { host, settings } = machine;
   const { virtualIp, loadBalancerAddresses: pool } = settings;
   const viaBalancer = hasNodeBalancer(machine) ? [`--master=${nodeBalancerUrl}`] : [];
+  const metricsClients = (settings.metricsClientCidrs ?? []).map((cidr) => `--metrics-client-cidrs=${cidr}`);
 
   return {
-    store: [...storeDiskArgs(paths), ...movedPeerArgs(machine.move)],
+    store: [...storeDiskArgs(paths), ...movedPeerArgs(machine.move), ...metricsClients],
+    loadbalancer: metricsClients,
     // With a virtual IP, the load balancer binds the same port, so the API server cannot bind
     // 0.0.0.0.
     apiserver: [
@@ -249,10 +253,11 @@ function machineArgs(machine: Machine, { cluster, paths }: Plan): ExtraArgs {
       ...nodeLoadBalancerArgs(cluster),
       ...(pool === undefined ? [] : [`--reserved-serving-hosts=${pool.join(',')}`]),
     ],
-    dns: viaBalancer,
-    gateway: viaBalancer,
+    dns: [...viaBalancer, ...metricsClients],
+    gateway: [...viaBalancer, ...metricsClients],
     proxy: [
       ...viaBalancer,
+      ...metricsClients,
       ...wireguardArgs(
         settings.wireguard,
         host.name,

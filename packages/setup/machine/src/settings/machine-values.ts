@@ -22,6 +22,7 @@ interface SingleValues {
   readonly disabledAddons?: readonly AddonName[];
   readonly externalEtcdEndpoints?: readonly string[];
   readonly loadBalancerAddresses?: readonly string[];
+  readonly metricsClientCidrs?: readonly string[];
   readonly nodeLoadBalancer?: boolean;
   readonly schedulable?: boolean;
   readonly externalIP?: string;
@@ -33,6 +34,7 @@ export function clusterValues(settings: ClusterSettings): Values {
   const { certSANs, clusterName, disabledAddons = [], loadBalancerAddresses = [], nodeLoadBalancer = false } = settings;
   return assign({ certSANs, disabledAddons, loadBalancerAddresses, nodeLoadBalancer }, [
     { key: 'clusterName', value: clusterName },
+    { key: 'metricsClientCidrs', value: settings.metricsClientCidrs },
     { key: 'externalEtcdEndpoints', value: settings.externalStore?.endpoints },
     ...[...flagSections].flatMap(([section, component]) => flagAssignments(section, settings.extraArgs[component] ?? [])),
     ...fieldAssignments('kubelet', settings.kubeletConfiguration),
@@ -58,6 +60,7 @@ export function withClusterValues(settings: ClusterSettings, values: Values): Cl
     disabledAddons = [],
     externalEtcdEndpoints,
     loadBalancerAddresses = [],
+    metricsClientCidrs,
     nodeLoadBalancer,
   }: SingleValues = values;
   const { externalStore } = settings;
@@ -73,6 +76,7 @@ export function withClusterValues(settings: ClusterSettings, values: Values): Cl
     clusterName,
     disabledAddons: disabledAddons.length > 0 ? disabledAddons : undefined,
     loadBalancerAddresses: loadBalancerAddresses.length > 0 ? loadBalancerAddresses : undefined,
+    metricsClientCidrs,
     nodeLoadBalancer: nodeLoadBalancer || undefined,
     externalStore: externalStore && { ...externalStore, endpoints: externalEtcdEndpoints ?? externalStore.endpoints },
     extraArgs: { ...settings.extraArgs, ...Object.fromEntries(flags) },

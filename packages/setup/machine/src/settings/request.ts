@@ -1,5 +1,6 @@
 import { isIP, isIPv4 } from 'node:net';
 import { isRecord } from '@flotilla/api';
+import { parseCidr } from '@flotilla/base';
 import { type Assignment, flagSections, isCopiedFile, parseDisabledAddons } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { readRuntime } from './machine-options.js';
@@ -57,6 +58,7 @@ const singleSettings: ReadonlyMap<string, Reader> = new Map<string, Reader>([
   ['disabledAddons', (value, name) => parseDisabledAddons(list('an add-on', Boolean)(value, name)) ?? []],
   ['externalEtcdEndpoints', list('https://host:port', (url) => /^https?:\/\/[^/]/.test(url) && URL.canParse(url))],
   ['loadBalancerAddresses', list('IP, FIRST-LAST or CIDR', Boolean)],
+  ['metricsClientCidrs', list('a CIDR, such as 198.51.100.7/32', (cidr) => parseCidr(cidr) !== undefined)],
   ['nodeLoadBalancer', boolean],
   ['schedulable', boolean],
   ['externalIP', text('a public IPv4 address', (ip) => isIPv4(ip) && !/^(0|127)\./.test(ip))],

@@ -25,10 +25,12 @@ export function restoredInit(
     ),
   };
   const init = { apiVersion: 'kubeadm.k8s.io/v1beta4', kind: 'InitConfiguration', nodeRegistration };
+  const { metricsClientCidrs } = settings;
+  const others = { ...nest(files), ...(metricsClientCidrs !== undefined && { metricsClientCidrs }) };
   const documents = [
     writeSettings({ ...settings, ...(isImplied && { controlPlaneEndpoint: '' }) }),
     stringifyYaml(init),
-    ...(Object.keys(files).length > 0 ? [stringifyYaml({ kind: 'Settings', ...nest(files) })] : []),
+    ...(Object.keys(others).length > 0 ? [stringifyYaml({ kind: 'Settings', ...others })] : []),
     ...[kubeletConfiguration, proxyConfiguration].flatMap((json) => (json === undefined ? [] : stringifyYaml(JSON.parse(json)))),
   ];
 

@@ -24,6 +24,7 @@ const workerSections = [
   'disabledAddons',
   'nodeLoadBalancer',
   'loadBalancerAddresses',
+  'metricsClientCidrs',
   'externalEtcdEndpoints',
   'externalIP',
   'criSocket',
