@@ -4,6 +4,7 @@ import type { Clock, Logger } from '@flotilla/base';
 import { type HeaderList, headerObject } from '@flotilla/http';
 import { type AccessDeps, checkClient, checkConnection } from './access/access.js';
 import { AuthClient, type ExternalAuth } from './access/external-auth.js';
+import { claimsHttps } from './access/https-redirects.js';
 import { RateLimits } from './access/rate-limits.js';
 import { AccessRecord } from './access-log.js';
 import type { AcmeChallenges } from './acme-challenges.js';
@@ -76,6 +77,8 @@ export class Gateway {
     try {
       const lookup = clients.resolve(request);
       if (lookup !== undefined) await lookup;
+      // Read first, because the headers of a proxy that is not trusted are removed.
+      const mayRedirect = settings.values.sslRedirect !== false && !claimsHttps(request);
       this.#proxies.readForwarded(request);
       hsts = this.#hstsFor(request, entry);
       if (settings.values.accessLog === true) record = new AccessRecord(exchange, clock);
@@ -87,6 +90,7 @@ export class Gateway {
       const { action } = found.rule;
       const { access = found.clientAuth && {} } = action;
       cors = action.cors && corsSteps(action.cors, request);
+      if (mayRedirect) this.#deps.httpsRedirects.checkDefault(request, found.rule, found.host);
       const identity = access && checkConnection(access, found.clientAuth, request, this.#deps);
       release = access?.limits && this.#rateLimits.admit(access.limits, clientAddress(request));
       // Browsers send no credentials in a preflight request.

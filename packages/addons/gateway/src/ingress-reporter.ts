@@ -31,8 +31,8 @@ export interface IngressReporterDeps {
   accessProblemsOf(access: Access): readonly string[];
   /** The published addresses, which all Ingresses share. */
   addresses(): readonly string[];
-  /** The HTTP and HTTPS ports at those addresses, unless they are the standard ones. */
-  ports?(): readonly number[];
+  /** The HTTP and HTTPS ports at one of those addresses, unless they are the standard ones. */
+  ports?(address: string): readonly number[];
   readonly log: Logger;
 }
 
@@ -78,7 +78,7 @@ export class IngressReporter {
   /** Updates the status of the affected Ingresses and emits Events for their problems. Never rejects. */
   async report(configuration: Source): Promise<void> {
     this.#warnOfPlan(configuration);
-    const addresses = [this.#deps.addresses(), this.#deps.ports?.()].join();
+    const addresses = JSON.stringify(this.#statusEntries());
     const keys = addresses === this.#addresses ? this.#stale : new Set([...this.#stale, ...this.#reported.keys()]);
     this.#addresses = addresses;
     this.#stale = new Set();
@@ -184,13 +184,16 @@ export class IngressReporter {
     };
   }
 
+  #statusEntries() {
+    return this.#deps.addresses().map((address) => {
+      const ports = (this.#deps.ports?.(address) ?? []).map((port) => ({ port, protocol: 'TCP' as const }));
+      return { ...(isIP(address) === 0 ? { hostname: address } : { ip: address }), ...(ports.length > 0 && { ports }) };
+    });
+  }
+
   async #writeAddresses(ingress: Persisted<Ingress>): Promise<void> {
     const { ingresses, log } = this.#deps;
-    const ports = (this.#deps.ports?.() ?? []).map((port) => ({ port, protocol: 'TCP' as const }));
-    const entries = this.#deps.addresses().map((address) => ({
-      ...(isIP(address) === 0 ? { hostname: address } : { ip: address }),
-      ...(ports.length > 0 && { ports }),
-    }));
+    const entries = this.#statusEntries();
     if (equalJson(ingress.status?.loadBalancer?.ingress ?? [], entries)) return;
     const status = { loadBalancer: { ingress: entries } };
     try {

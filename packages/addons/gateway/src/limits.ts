@@ -137,3 +137,6 @@ export const unlistedHostSecretsMax = 16;
 
 /** The TLS Secrets of a namespace that are missing or not of type `kubernetes.io/tls`. Each costs a watch of the API server. */
 export const untypedSecretsPerNamespaceMax = 50;
+
+/** Bounds the cache of which hosts have a certificate, because clients choose the names below a wildcard. */
+export const certifiedHostsMax = 10_000;

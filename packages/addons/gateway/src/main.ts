@@ -27,6 +27,7 @@ export const daemon = defineDaemon<Options>({
       .option('--master <url>', "the API server's URL; overrides the one in the kubeconfig")
       .option('--bind-address <ip>', 'IP address to listen on', '0.0.0.0')
       .option('--cluster-domain <domain>', 'DNS domain of the Services that an ExternalName or auth-url names', 'cluster.local')
+      .option('--published-ports <http:https>', 'ports at which Docker publishes the node ports, for redirects to HTTPS')
       .option('--tls-cert-file <file>', 'default TLS certificate, for hosts without their own; HTTPS is disabled without it')
       .option('--tls-private-key-file <file>', 'private key for --tls-cert-file');
     booleanFlag(command, 'granted-secrets', 'watch only the TLS Secrets that Roles named flotilla:node-gateway list', false);

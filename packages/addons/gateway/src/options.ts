@@ -12,6 +12,7 @@ export interface Options extends CheckpointFlags, MetricsClientFlags {
   readonly httpsPort: number;
   readonly healthzPort: number;
   readonly publishAddresses: readonly string[];
+  readonly publishedPorts?: string;
   readonly tlsCertFile?: string;
   readonly tlsPrivateKeyFile?: string;
 }

@@ -1,10 +1,10 @@
 import { type ConfigMap, gatewaySettings, gatewaySharing, type Namespace, type Persisted, resourceTypes } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
-import type { Informer, InformerFactory } from '@flotilla/client';
+import { gatewayIpv6Modes, type Informer, type InformerFactory } from '@flotilla/client';
 import { SourceRanges } from './access/source-ranges.js';
 import type { HeaderStep } from './forward/change.js';
 import { readHsts } from './hsts.js';
-import { parseBoolean } from './ingress/annotation-reader.js';
+import { oneOf, parseBoolean } from './ingress/annotation-reader.js';
 
 const { namespace, name } = gatewaySettings;
 
@@ -14,6 +14,8 @@ export interface SettingValues {
   /** The load balancers that start each connection with a PROXY protocol header. */
   readonly proxyProtocolFrom?: SourceRanges | undefined;
   readonly accessLog?: boolean | undefined;
+  /** False turns off the default redirect to HTTPS. */
+  readonly sslRedirect?: boolean | undefined;
   /** Sets Strict-Transport-Security. */
   readonly hsts?: HeaderStep | undefined;
 }
@@ -72,8 +74,12 @@ export class Settings {
       trustedProxies: take('trusted-proxies', SourceRanges.parse, this.values.trustedProxies),
       proxyProtocolFrom: take('proxy-protocol-from', SourceRanges.parse, this.values.proxyProtocolFrom),
       accessLog: take('access-log', parseBoolean, this.values.accessLog),
+      sslRedirect: take('ssl-redirect', parseBoolean, this.values.sslRedirect),
       hsts: isHstsValid && !hasMistypedHstsKey ? hsts : this.values.hsts,
     };
+
+    // The nodes' proxies apply this key.
+    take(gatewaySettings.ipv6Key, oneOf(...gatewayIpv6Modes));
 
     const unknown = Object.keys(data).filter((key) => !keys.includes(key));
     return unknown.length === 0 ? problems : [...problems, `unknown keys ${unknown.join(', ')}: use ${keys.join(', ')}`];

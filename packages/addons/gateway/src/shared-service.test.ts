@@ -5,7 +5,7 @@ import { connect as connectHttp2 } from 'node:http2';
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
-import { type Ingress, kinds, type Service } from '@flotilla/api';
+import { gatewaySettings, type Ingress, kinds, type Node, type Service } from '@flotilla/api';
 import { type Informer, nodeLoadBalancer } from '@flotilla/client';
 import { eventually } from '@flotilla/testing';
 import { SharedService } from './shared-service.js';
@@ -115,4 +115,21 @@ test("Ingresses show the address that a pool gives the gateway's Service, and th
   };
   assert.deepEqual(addresses([]), ['10.0.0.11']);
   assert.deepEqual(addresses([{ ip: '10.0.0.200' }]), ['10.0.0.200']);
+});
+
+test("Ingresses also show the Service's external IPs and the nodes' IPv6 addresses, once no node runs release 0.9", () => {
+  const service = { spec: { type: 'NodePort', externalIPs: ['10.0.0.100'], ports: [{ name: 'http', nodePort: 30_081 }] } };
+  const entries = (kubeletVersion: string) => {
+    const shared = new SharedService(
+      { get: () => service, addHandler() {} } as unknown as Informer<Service>,
+      ['10.0.0.11'],
+      () => {},
+    );
+    const status = { nodeInfo: { kubeletVersion }, conditions: [{ type: 'Ready', status: 'True' }] };
+    const list = () => [{ metadata: { annotations: { [gatewaySettings.ipv6Annotation]: '2001:db8::1' } }, status }];
+    shared.followNodes({ list, addHandler: ({ added }: { added(): void }) => added() } as unknown as Informer<Node>);
+    return shared.addresses().map((address) => [address, ...shared.ports(address)].join(' '));
+  };
+  assert.deepEqual(entries('v1.36.0+flotilla.0.10.0'), ['10.0.0.11 30081', '2001:db8::1 30081', '10.0.0.100']);
+  assert.deepEqual(entries('v1.36.0+flotilla.0.9.0'), ['10.0.0.11 30081']);
 });

@@ -1,6 +1,8 @@
-import type { Persisted, Service } from '@flotilla/api';
-import { type Informer, isServedOnNodes, keyOf } from '@flotilla/client';
+import { equalJson, isReady, type Node, type Persisted, type Service } from '@flotilla/api';
+import { gatewayIpv6Addresses, type Informer, isServedOnNodes, keyOf, portKey, portsHeldOnNodes } from '@flotilla/client';
+import { flotillaVersionIn } from '@flotilla/process';
 import { addressesOf } from './gateway-api/own-service.js';
+import { sharedEntries } from './routing/rule.js';
 
 const key = 'kube-system/gateway';
 
@@ -8,11 +10,14 @@ const key = 'kube-system/gateway';
 export class SharedService {
   readonly #services: Informer<Service>;
   readonly #fallback: readonly string[];
+  readonly #changed: () => void;
+  #nodes: { readonly ipv6: readonly string[]; readonly hasRelease09: boolean } = { ipv6: [], hasRelease09: false };
 
   /** @param fallback the addresses to publish unless a load balancer serves the Service */
   constructor(services: Informer<Service>, fallback: readonly string[], changed: () => void) {
     this.#services = services;
     this.#fallback = fallback;
+    this.#changed = changed;
     const onEvent = (service: Persisted<Service>) => keyOf(service) === key && changed();
     services.addHandler({ added: onEvent, updated: onEvent, deleted: onEvent });
   }
@@ -28,13 +33,34 @@ export class SharedService {
 
   /** The addresses in the status of Ingresses and Gateways. */
   readonly addresses = (): readonly string[] => {
-    const assigned = addressesOf(this.#services.get(key));
-    return this.isOnNodes || assigned.length > 0 ? assigned : this.#fallback;
+    const service = this.#services.get(key);
+    const assigned = addressesOf(service);
+    const hasBalancer = this.isOnNodes || assigned.length > 0;
+    // Gateways of 0.9 list no more than this, and would rewrite each status in turn with this one.
+    if (this.#nodes.hasRelease09) return hasBalancer ? assigned : this.#fallback;
+
+    const own = hasBalancer ? assigned : [...this.#fallback, ...this.#nodes.ipv6];
+    return [...new Set([...own, ...(service?.spec.externalIPs ?? [])])];
   };
 
-  /** The HTTP and HTTPS ports at those addresses; none if they are the standard ones. */
-  readonly ports = (): readonly number[] =>
-    this.hasOnlyNodePorts ? [this.nodePort('http'), this.nodePort('https')].filter((port) => port !== undefined) : [];
+  /** The HTTP and HTTPS ports at one of those addresses; none if they are the standard ones. */
+  readonly ports = (address: string): readonly number[] => {
+    const isExternalIp = this.#services.get(key)?.spec.externalIPs?.includes(address) === true;
+    if (isExternalIp || !this.hasOnlyNodePorts) return [];
+    return [this.nodePort('http'), this.nodePort('https')].filter((port) => port !== undefined);
+  };
+
+  /** Follows the IPv6 addresses on which nodes serve the node ports. */
+  followNodes(nodes: Informer<Node>): void {
+    const update = () => {
+      const ready = nodes.list().filter(isReady);
+      const facts = { ipv6: ready.flatMap(gatewayIpv6Addresses).sort(), hasRelease09: ready.some(runsRelease09) };
+      if (equalJson(facts, this.#nodes)) return;
+      this.#nodes = facts;
+      this.#changed();
+    };
+    nodes.addHandler({ added: update, updated: update, deleted: update });
+  }
 
   /** Whether this port of every node leads to the gateways. */
   servesOnNodes(port: number): boolean {
@@ -49,7 +75,20 @@ export class SharedService {
     return addresses.includes(address) && service?.spec.ports?.some((servicePort) => servicePort.port === port) === true;
   }
 
+  /** A port of the Service itself; undefined if it has none, or if the node load balancer has given it to another Service. */
+  port(name: 'http' | 'https'): number | undefined {
+    const service = this.#services.get(key);
+    if (service === undefined) return sharedEntries[name].port;
+    const port = service.spec.ports?.find((servicePort) => servicePort.name === name);
+    const isTaken = port !== undefined && this.isOnNodes && !portsHeldOnNodes(service).includes(portKey(port));
+    return isTaken ? undefined : port?.port;
+  }
+
   nodePort(name: 'http' | 'https'): number | undefined {
     return this.#services.get(key)?.spec.ports?.find((port) => port.name === name)?.nodePort;
   }
+}
+
+function runsRelease09({ status }: Node): boolean {
+  return flotillaVersionIn(status?.nodeInfo?.kubeletVersion ?? '')?.startsWith('0.9.') === true;
 }

@@ -16,6 +16,7 @@ export type ClusterFlags = {
   readonly compose?: boolean;
   readonly composeProject?: string;
   readonly publishedNodePorts?: string;
+  readonly publishedIngressPorts?: string;
   readonly apiServer: string;
   readonly apiHosts: string;
   readonly adminServer?: string;
@@ -54,6 +55,9 @@ export function addClusterFlags(command: Command): void {
       }),
     )
     .addOption(
+      flag('--published-ingress-ports <http:https>', "ports at which Docker publishes the gateway's").implies({ compose: true }),
+    )
+    .addOption(
       flag('--api-server <host:port>', 'where the load balancer listens, as the cluster itself reaches it').makeOptionMandatory(),
     )
     .addOption(flag('--api-hosts <list>', 'additional names and addresses of the load balancer').default(''))
@@ -86,7 +90,11 @@ export function readClusterFlags(options: ClusterFlags): Cluster {
     controlPlanes: parseHosts(options.controlPlanes).slice(0, isSmall ? 1 : undefined),
     nodes: [...nodes, ...spareNodes.map((node) => ({ ...node, spare: true }))],
     ...(options.compose === true && {
-      compose: { publishedNodePorts: options.publishedNodePorts, project: options.composeProject },
+      compose: {
+        publishedNodePorts: options.publishedNodePorts,
+        publishedIngressPorts: options.publishedIngressPorts,
+        project: options.composeProject,
+      },
     }),
     apiHost,
     apiPort: Number(apiPort),

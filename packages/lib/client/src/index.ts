@@ -4,7 +4,7 @@ export { type AccessTtls, DelegatedAccess } from './access/delegated-access.js';
 export { nonResourceAccess, openNonResourceAccess } from './access/page-access.js';
 export { ApiClient, type ApiClientOptions } from './api-client.js';
 export { checkReady } from './check-ready.js';
-export { isGatewayService, watchGatewayIpv6 } from './conventions/gateway-services.js';
+export { gatewayIpv6Addresses, gatewayIpv6Modes, isGatewayService } from './conventions/gateway-services.js';
 export { readImageCatalog, updateImageCatalog } from './conventions/image-catalog.js';
 export { addonSliceLabel, afterLeavingService } from './conventions/leave-service.js';
 export { type ImageRemoval, NodeImageStore, type RemovedImages } from './conventions/node-image-store.js';

@@ -14,6 +14,7 @@ export interface Options extends CheckpointFlags, MetricsClientFlags {
   readonly metricsBindAddress?: string;
   readonly iptablesLocalhostNodeports?: boolean;
   readonly gatewayIpv6?: boolean;
+  readonly nodeKubeconfig?: string;
   readonly proxyMode: string;
   readonly clusterCidr?: string;
   readonly serviceClusterIpRange: string;

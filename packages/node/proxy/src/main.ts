@@ -59,6 +59,7 @@ export const daemon = defineDaemon<Options & WireguardFlags>({
     );
     booleanFlag(command, 'iptables-localhost-nodeports', 'serve node ports on loopback addresses too', true);
     booleanFlag(command, 'gateway-ipv6', "serve the built-in gateway on the node's IPv6 addresses too", false);
+    command.option('--node-kubeconfig <file>', "the node's own credentials, with which it reports those addresses");
     listFlag(command, 'nodeport-addresses', 'CIDRs of the node IPs that serve node ports (default: the internal IPs)');
     integerFlag(
       command,

@@ -2,10 +2,11 @@ import type { IncomingMessage } from 'node:http';
 import { isChallengePath } from '@flotilla/controller-kit';
 import { type HeaderStep, type HttpRewrite, replaceTrustedHeaders } from '../forward/change.js';
 import { clientAddress } from '../forward/client-address.js';
-import { publicHostOf, schemeOf } from '../forward/headers.js';
+import { schemeOf } from '../forward/headers.js';
 import { LocalReply } from '../forward/local-reply.js';
 import type { ClientAuth, ClientCertificates } from './client-certificates.js';
 import type { ExternalAuth } from './external-auth.js';
+import type { HttpsRedirects } from './https-redirects.js';
 import type { BasicAuth, Passwords } from './passwords.js';
 import type { Limits } from './rate-limits.js';
 import type { SourceRanges } from './source-ranges.js';
@@ -38,8 +39,7 @@ export interface AccessDeps {
   readonly passwords: Pick<Passwords, 'verify'>;
   /** Whether the address belongs to a node, and so may hide the real client behind source NAT. */
   isNodeAddress(address: string): boolean;
-  /** Maps the HTTP port that a client used to the matching HTTPS port; undefined for 443. */
-  httpsPortFor(httpPort: number): number | undefined;
+  readonly httpsRedirects: Pick<HttpsRedirects, 'demanded' | 'checkDefault'>;
 }
 
 /**
@@ -59,11 +59,8 @@ export function checkConnection(
   const { url = '' } = request;
   const isChallenge = isChallengePath(url);
   const required = [...new Set([isChallenge ? undefined : ofHost, clientAuth])].filter((auth) => auth !== undefined);
-  if ((requiresHttps === true || required.some(({ mode }) => mode === 'on')) && schemeOf(request) === 'http' && !isChallenge) {
-    const [, host, httpPort = '80'] = /^(.*?)(?::(\d+))?$/s.exec(publicHostOf(request)) ?? [];
-    const port = deps.httpsPortFor(Number(httpPort));
-    throw new LocalReply(308, 'use HTTPS', { location: `https://${host}${port === undefined ? '' : `:${port}`}${url}` });
-  }
+  if ((requiresHttps === true || required.some(({ mode }) => mode === 'on')) && schemeOf(request) === 'http' && !isChallenge)
+    throw deps.httpsRedirects.demanded(request);
   return required.flatMap((auth) => replaceTrustedHeaders(request, deps.clientCertificates.verify(auth, request)));
 }
 

@@ -17,7 +17,8 @@ export interface Annotations {
   readonly usesRegex: boolean;
   readonly rewriteTarget: string | undefined;
   readonly upstreamHost: string | undefined;
-  readonly sslRedirect: boolean;
+  /** Undefined for the default, which waits for the host's certificate. */
+  readonly sslRedirect: boolean | undefined;
   readonly forceSslRedirect: boolean;
   readonly sslPassthrough: boolean;
   readonly appRoot: string | undefined;
@@ -51,7 +52,7 @@ export function readAnnotations({ metadata }: Ingress, compileSearch: CompilePat
     usesRegex: reader.take('use-regex', parseBoolean) === true || `${nginxAnnotationPrefix}rewrite-target` in annotations,
     rewriteTarget,
     upstreamHost: reader.take('upstream-vhost', matching(/^[\w.:-]+$/, 'a host name')),
-    sslRedirect: reader.take('ssl-redirect', parseBoolean) ?? false,
+    sslRedirect: reader.take('ssl-redirect', parseBoolean),
     forceSslRedirect: reader.take('force-ssl-redirect', parseBoolean) ?? false,
     sslPassthrough: reader.takeUnlessEmpty('ssl-passthrough', (text) => text !== 'off' && parseBoolean(text)) ?? false,
     appRoot: reader.take('app-root', matching(/^\/(?![/\\])[!-#%-~]+$/, 'a path other than /')),

@@ -140,6 +140,7 @@ class RuleCompiler {
       missingCode: 503,
       proxy: annotations.proxy,
       access: accessOf(annotations, this.#hasTls(host)),
+      httpsRedirect: annotations.sslRedirect === false ? undefined : { listsHost: this.#hasTls(host) },
       affinity: this.#affinityOf(path),
       ...annotations.action,
     };
@@ -226,7 +227,11 @@ function prefixRule(path: string, action: Action): PathRule {
 }
 
 function accessOf({ access, unenforceable, sslRedirect, forceSslRedirect }: Annotations, hasTls: boolean): Access | undefined {
-  const checks = { ...access, isClosed: unenforceable.length > 0, requiresHttps: forceSslRedirect || (sslRedirect && hasTls) };
+  const checks = {
+    ...access,
+    isClosed: unenforceable.length > 0,
+    requiresHttps: forceSslRedirect || (sslRedirect === true && hasTls),
+  };
   return Object.values(checks).some(Boolean) ? checks : undefined;
 }
 

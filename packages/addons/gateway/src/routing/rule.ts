@@ -79,6 +79,11 @@ export interface Action {
   readonly redirect?: Redirect;
   /** Returns the redirect that the annotations of an Ingress prescribe for a request. */
   readonly redirectFor?: ((request: IncomingMessage) => { readonly code: number; readonly location: string }) | undefined;
+  /**
+   * Set if requests are redirected once their host has its own certificate.
+   * `listsHost` says whether the `spec.tls` of the rule's Ingress has the host.
+   */
+  readonly httpsRedirect?: { readonly listsHost: boolean } | undefined;
   readonly affinity?: Affinity | undefined;
   /** The rule of a canary Ingress that takes some of the requests. */
   readonly canary?: Rule;

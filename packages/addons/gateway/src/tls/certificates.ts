@@ -35,6 +35,11 @@ export interface CertificateClaim {
   readonly isUnlisted?: boolean;
 }
 
+interface Chosen {
+  readonly claim: CertificateClaim;
+  readonly made: Made;
+}
+
 export function ingressCertificates(ingress: Persisted<Ingress>): readonly CertificateClaim[] {
   const { namespace, age } = ownerOf('Ingress', ingress);
   const { tls = [], rules = [] } = ingress.spec;
@@ -96,19 +101,13 @@ export class Certificates {
    * @returns undefined if the host has no valid certificate
    */
   find(host: string, namespaces?: readonly string[]): ServerCertificate | undefined {
-    const claims = [...namesMatching(host.toLowerCase())].flatMap((name) => this.#claimsOf(name));
-    let unlisted: ServerCertificate | undefined;
-    for (const { secret: key, isUnlisted } of namespaces?.flatMap((owner) =>
-      claims.filter(({ namespace }) => namespace === owner),
-    ) ?? claims) {
-      const secret = this.#secret(key);
-      const made = secret && this.#make(key, secret);
-      if (made?.certificate === undefined) continue;
-      if (!isUnlisted) return made.certificate;
-      // `checkHost` throws on a name with a NUL byte.
-      if (!host.includes('\0') && made.leaf?.checkHost(host) !== undefined) unlisted ??= made.certificate;
-    }
-    return unlisted;
+    return this.#choose(host, namespaces)?.made.certificate;
+  }
+
+  /** The host or wildcard of the claim that `find` follows, if its certificate is valid for the host. */
+  certifiedName(host: string, namespaces?: readonly string[]): string | undefined {
+    const chosen = this.#choose(host, namespaces);
+    return chosen !== undefined && isValidFor(chosen.made, host) ? chosen.claim.host || '*' : undefined;
   }
 
   /** Returns why a Secret is unusable, or undefined if it is valid. */
@@ -117,6 +116,20 @@ export class Certificates {
     if (secret === undefined) return this.#needsTlsType(key) ? missingTlsSecret(key) : `secret "${key}" not found`;
     const { problem } = this.#make(key, secret);
     return problem === undefined ? undefined : `secret "${key}" has no valid certificate and key: ${problem}`;
+  }
+
+  #choose(host: string, namespaces?: readonly string[]): Chosen | undefined {
+    const claims = [...namesMatching(host.toLowerCase())].flatMap((name) => this.#claimsOf(name));
+    const permitted = namespaces?.flatMap((owner) => claims.filter(({ namespace }) => namespace === owner)) ?? claims;
+    let unlisted: Chosen | undefined;
+    for (const claim of permitted) {
+      const secret = this.#secret(claim.secret);
+      const made = secret && this.#make(claim.secret, secret);
+      if (made?.certificate === undefined) continue;
+      if (!claim.isUnlisted) return { claim, made };
+      if (isValidFor(made, host)) unlisted ??= { claim, made };
+    }
+    return unlisted;
   }
 
   #claimsOf(host: string): readonly CertificateClaim[] {
@@ -134,6 +147,11 @@ export class Certificates {
     this.#made.set(key, made);
     return made;
   }
+}
+
+function isValidFor({ leaf }: Made, host: string): boolean {
+  // `checkHost` throws on a name with a NUL byte.
+  return !host.includes('\0') && leaf?.checkHost(host) !== undefined;
 }
 
 /** Builds a TLS context, or returns OpenSSL's error. */

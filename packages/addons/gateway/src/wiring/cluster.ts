@@ -76,6 +76,9 @@ export async function watchCluster(options: Options, context: DaemonContext) {
   });
   const accessWatches = new AccessWatches(client, (key) => events.emit('namedSecretChanged', key));
 
+  // Only the nodes that relay IPv6 clients need that flag.
+  if (options.lookUpClients) shared.followNodes(accessWatches.watchNodes());
+
   const looksUpClients = () => options.lookUpClients || shared.isOnNodes;
   events.on('settingsChanged', () => {
     if (settings.values.trustedProxies ?? settings.values.proxyProtocolFrom) accessWatches.watchNodes();

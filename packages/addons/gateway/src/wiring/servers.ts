@@ -1,12 +1,14 @@
 import { type Metrics, reloadingTls } from '@flotilla/process';
 import { Counter } from 'prom-client';
 import { ClientCertificates } from '../access/client-certificates.js';
+import { HttpsRedirects } from '../access/https-redirects.js';
 import { Passwords } from '../access/passwords.js';
 import { AcmeChallenges } from '../acme-challenges.js';
 import { ClientLookup } from '../forward/client-address.js';
 import { Dialer } from '../forward/dialer.js';
 import { Gateway } from '../gateway.js';
 import { DedicatedAddresses } from '../gateway-api/own-addresses.js';
+import { httpsPorts } from '../https-port.js';
 import { type HttpPort, ListenerServers } from '../l4/listener-servers.js';
 import type { Options } from '../options.js';
 import { Router } from '../router.js';
@@ -44,6 +46,11 @@ export function createServers(options: Options, { cluster, backends, routes, met
   const isForwarder = (peer: string) => cluster.looksUpClients() && accessWatches.isInternalIp(peer);
   const isReady = watchReadyAddresses(slices, (host) => dialer.reachability.onUnready(host));
   const dialer: Dialer = new Dialer({ clock, log, isReady, ...watchUnreadyAddresses(slices) });
+  const httpsRedirects = new HttpsRedirects({
+    certifiedName: (host) => fallback && routes.certificates.certifiedName(host, ownership.certificateSources(host)),
+    httpsPortFor: httpsPorts(options, shared),
+  });
+  events.on('configurationUpdated', httpsRedirects.clearCache).on('namedSecretChanged', httpsRedirects.clearCache);
   const gateway = new Gateway({
     dialer,
     challenges: new AcmeChallenges(client),
@@ -53,10 +60,7 @@ export function createServers(options: Options, { cluster, backends, routes, met
     clientCertificates,
     passwords,
     isNodeAddress: accessWatches.isNodeAddress,
-    httpsPortFor(httpPort) {
-      if (httpPort === shared.nodePort('http')) return shared.nodePort('https');
-      return httpPort === options.httpPort && options.httpsPort !== 443 ? options.httpsPort : undefined;
-    },
+    httpsRedirects,
     counted: requestCounter(metrics),
     clock,
     log,

@@ -6,6 +6,8 @@ export const gatewaySettings = {
   ipv6Key: 'ipv6',
   /** On a Node: with `auto`, `true` serves sites on its global IPv6 addresses although its IPv4 address is private. */
   ipv6Label: 'flotilla.local/gateway-ipv6',
+  /** On a Node: the IPv6 addresses on which its proxy serves sites, separated by commas. */
+  ipv6Annotation: 'flotilla.local/gateway-ipv6-addresses',
   /** The reason of the event with which a gateway rejects a key. */
   rejectedReason: 'SettingRejected',
 } as const;

@@ -3,14 +3,13 @@ import {
   isLost,
   isReady,
   type Node,
-  resourceTypes,
   type Service,
   type WireguardEntry,
   WireguardTopology,
   wireguardAnnotation,
 } from '@flotilla/api';
 import { errorMessage, type Ip, parseIp, type Subnet, sleep } from '@flotilla/base';
-import type { ApiClient, Informer } from '@flotilla/client';
+import type { Informer } from '@flotilla/client';
 import { hasCanary, hasWireguardDevice, wireguard } from '@flotilla/system';
 import type { RunCommand } from '../command.js';
 import type { KernelTableDeps } from '../kernel-table/kernel-table.js';
@@ -26,8 +25,7 @@ interface NetworkDeps extends KernelTableDeps, RouteSyncDeps {
   readonly nodes: Informer<Node>;
   readonly services: Informer<Service>;
   readonly serviceCidrs: readonly Subnet[];
-  /** The proxy's own identity may write no Node, because cluster DNS shares it. */
-  connectAsNode(kubeconfig: string): Promise<ApiClient>;
+  annotate(kubeconfig: string, annotations: Readonly<Record<string, string>>): Promise<void>;
 }
 
 /** How pod traffic gets to the other nodes. */
@@ -123,27 +121,16 @@ class MeshMember implements NodeNetwork {
    * @returns whether there was nothing to write
    */
   #publish(): boolean {
-    const { nodes, nodeName, log } = this.#options;
+    const { nodes, nodeName, kubeconfig, annotate, log } = this.#options;
     const node = nodes.get(nodeName);
     const text = JSON.stringify(this.#entry);
     if (node === undefined || entryText(node) === text) return true;
-    this.#publishing ??= this.#annotate(text)
+    this.#publishing ??= annotate(kubeconfig, { [wireguardAnnotation]: text })
       .catch((err: unknown) => log.warn({ err }, "failed to publish this node's WireGuard entry; retrying"))
       .finally(() => {
         this.#publishing = undefined;
       });
     return false;
-  }
-
-  async #annotate(text: string): Promise<void> {
-    const client = await this.#options.connectAsNode(this.#options.kubeconfig);
-    try {
-      await client
-        .resource(resourceTypes.nodes)
-        .patch(this.#options.nodeName, { metadata: { annotations: { [wireguardAnnotation]: text } } });
-    } finally {
-      await client.close();
-    }
   }
 }
 

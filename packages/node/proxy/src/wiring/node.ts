@@ -2,9 +2,9 @@ import { EventEmitter } from 'node:events';
 import { networkInterfaces } from 'node:os';
 import { type EndpointSlice, type Node, type Persisted, resourceTypes, type Service } from '@flotilla/api';
 import { parseSubnet, type Random, type Subnet } from '@flotilla/base';
-import { type ApiClient, type Informer, InformerFactory } from '@flotilla/client';
+import { ApiClient, type Informer, InformerFactory } from '@flotilla/client';
 import { EventRecorder } from '@flotilla/controller-kit';
-import { connectWithCheckpoints } from '@flotilla/controller-kit/daemon';
+import { connectWithCheckpoints, loadConnection } from '@flotilla/controller-kit/daemon';
 import type { DaemonContext } from '@flotilla/process';
 import { runCommand } from '../command.js';
 import { type Config, type Options, readConfig } from '../config.js';
@@ -51,6 +51,8 @@ export interface ProxyNode {
   hasSynced(): boolean;
   /** This node's Node object. */
   own(): Persisted<Node> | undefined;
+  /** Annotates it with the node's credentials. The proxy's own identity may write no Node, because cluster DNS shares it. */
+  annotate(kubeconfig: string, annotations: Readonly<Record<string, string>>): Promise<void>;
 }
 
 export async function connectNode(options: Options, context: DaemonContext, discoversServiceRange: boolean): Promise<ProxyNode> {
@@ -91,6 +93,15 @@ export async function connectNode(options: Options, context: DaemonContext, disc
     requests,
     hasSynced: () => Object.values(informers).every((informer) => informer.hasSynced),
     own: () => informers.nodes.get(config.nodeName),
+    async annotate(kubeconfig, annotations) {
+      const connection = await loadConnection({ ...options, kubeconfig });
+      const asNode = new ApiClient({ connection, clock, random, log, userAgent: 'kube-proxy' });
+      try {
+        await asNode.resource(resourceTypes.nodes).patch(config.nodeName, { metadata: { annotations } }, { signal });
+      } finally {
+        await asNode.close();
+      }
+    },
   };
 }
 

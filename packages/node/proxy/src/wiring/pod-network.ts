@@ -1,5 +1,3 @@
-import { ApiClient } from '@flotilla/client';
-import { loadConnection } from '@flotilla/controller-kit/daemon';
 import { serviceCidrs } from '../config.js';
 import { hostRules } from '../host/host-rules.js';
 import { Overlay } from '../routes/overlay.js';
@@ -9,6 +7,7 @@ import { WarningReporter } from '../warnings.js';
 import type { WireguardConfig } from '../wireguard/flags.js';
 import { openNodeNetwork } from '../wireguard/node-network.js';
 import type { ProxyNode } from './node.js';
+import { gatewayReportLoop } from './report-gateway.js';
 import type { ServiceRules } from './service-rules.js';
 
 export interface PodNetwork {
@@ -23,7 +22,7 @@ export interface PodNetwork {
 /** Creates the loops that maintain the routes to other nodes' pods and the host's rules, and check for overlapping networks. */
 export function openPodNetwork(node: ProxyNode, wireguard: WireguardConfig | undefined, services: ServiceRules): PodNetwork {
   const { options, config, context, kernel, hasSynced } = node;
-  const { clock, random, log } = context;
+  const { log } = context;
   const network = openNodeNetwork(wireguard, {
     ...kernel,
     ...node.informers,
@@ -34,14 +33,7 @@ export function openPodNetwork(node: ProxyNode, wireguard: WireguardConfig | und
     overlay: new Overlay(kernel.run),
     guard: new TunnelGuard(kernel),
     warnings: new WarningReporter(node.warn, log),
-    connectAsNode: async (kubeconfig) =>
-      new ApiClient({
-        connection: await loadConnection({ ...options, kubeconfig }),
-        clock,
-        random,
-        log,
-        userAgent: 'kube-proxy',
-      }),
+    annotate: node.annotate,
   });
 
   const checkOverlaps = async () => !hasSynced() || services.overlaps.sync(node.own()).then(() => true);
@@ -49,12 +41,15 @@ export function openPodNetwork(node: ProxyNode, wireguard: WireguardConfig | und
   const overlapLoop = new SyncLoop('checking for overlapping networks', checkOverlaps, context);
   const routesLoop = new SyncLoop('applying routes', async () => !hasSynced() || network.sync(), context);
   const hostLoop = new SyncLoop('applying host rules', applyHostRules, context);
+  const { gateway } = services;
+  const { nodeKubeconfig } = options;
+  const reportLoops = gateway && nodeKubeconfig ? [gatewayReportLoop(node, gateway, nodeKubeconfig)] : [];
 
   return {
-    loops: [overlapLoop, ...(config.podRoutes ? [routesLoop, hostLoop] : [])],
+    loops: [overlapLoop, ...reportLoops, ...(config.podRoutes ? [routesLoop, hostLoop] : [])],
     hostLoop,
     wireguardProblem: () => network.problem,
     run: (signal) => network.run?.(() => routesLoop.changed(), signal),
-    close: () => Promise.all([routesLoop.close(), hostLoop.close(), overlapLoop.close()]),
+    close: () => Promise.all([routesLoop, hostLoop, overlapLoop, ...reportLoops].map((loop) => loop.close())),
   };
 }

@@ -66,7 +66,9 @@ export class ServiceRules {
     this.state = { hasSynced: node.hasSynced, lagMs: () => this.loop.lagMs, node: node.own };
     this.#healthPorts = new HealthPorts(() => !isStuck(this.state));
     this.#ownAddons = new LocalAddonProbes(informers.slices, config.nodeName);
-    this.gateway = options.gatewayIpv6 ? new GatewayAddresses(optional, () => requests.emit('all')) : undefined;
+    this.gateway = options.gatewayIpv6
+      ? new GatewayAddresses({ factory: optional, own: node.own, changed: () => requests.emit('all') })
+      : undefined;
     watchServiceCidrs(optional, (cidrs) => {
       // A ServiceCIDR that covers the nodes' network by mistake must not cut them off.
       dataPlane.useServiceCidrs?.(cidrs.filter((cidr) => !hostAddresses().some((address) => isInCidr(address, cidr))));

@@ -1,4 +1,4 @@
-import type { EndpointSlice, Node } from '@flotilla/api';
+import { type EndpointSlice, gatewaySettings, type Node } from '@flotilla/api';
 import type { Cancel, Clock, Ip } from '@flotilla/base';
 import { nodeLoadBalancer } from '@flotilla/client';
 import type { DaemonContext } from '@flotilla/process';
@@ -83,6 +83,7 @@ function watchApi({ node, firewall, services: { loop } }: ProxyParts, onNode: ()
       status?.addresses,
       networkOfNode({ metadata }).podRouting,
       metadata.labels?.[zoneLabel],
+      metadata.labels?.[gatewaySettings.ipv6Label],
       metadata.labels?.[nodeLoadBalancer.exclusionLabel],
     ]);
   nodes.addHandler({

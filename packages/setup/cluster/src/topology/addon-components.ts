@@ -62,6 +62,7 @@ export function gateway({ cluster, paths, member }: Plan, host: Host, index?: nu
   const healthPort = addonPorts.gatewayHealth;
   const published =
     cluster.ingressAddresses ?? (cluster.bridge === undefined ? nodeAddresses(cluster) : [anyNodeAddress(cluster)]);
+  const publishedPorts = cluster.compose?.publishedIngressPorts;
   const args = [
     `--kubeconfig=${join(paths.pki, kubeconfigNames.nodeGateway(host.name))}`,
     '--granted-secrets=true',
@@ -73,6 +74,7 @@ export function gateway({ cluster, paths, member }: Plan, host: Host, index?: nu
     `--healthz-port=${healthPort}`,
     ...(cluster.dnsDomain === undefined ? [] : [`--cluster-domain=${cluster.dnsDomain}`]),
     `--publish-addresses=${published.join(',')}`,
+    ...(publishedPorts === undefined ? [] : [`--published-ports=${publishedPorts}`]),
     `--tls-cert-file=${cert(paths, certificateNames.gateway)}`,
     `--tls-private-key-file=${key(paths, certificateNames.gateway)}`,
   ];

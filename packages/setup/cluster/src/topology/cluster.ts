@@ -79,6 +79,8 @@ export interface Cluster {
   readonly compose?: {
     /** The node ports that Docker publishes, as `from-to`. */
     readonly publishedNodePorts?: string | undefined;
+    /** The ports at which Docker publishes the gateway's node ports, as `HTTP:HTTPS`. */
+    readonly publishedIngressPorts?: string | undefined;
     /** The name of the Compose project. */
     readonly project?: string | undefined;
   };

@@ -386,6 +386,7 @@ export function proxy({ cluster, paths, member }: Plan, host: Host, index?: numb
     `--service-cluster-ip-range=${cluster.serviceCidr}`,
     `--nodeport-addresses=${host.address}/32${isDualStack(cluster) ? ',primary' : ''}`,
     ...(member !== undefined || isDualStack(cluster) ? ['--gateway-ipv6=true'] : []),
+    ...(member === undefined ? [] : [`--node-kubeconfig=${join(paths.pki, kubeconfigNames.kubelet(host.name))}`]),
   ];
   const address = `${host.address}:${port}`;
   return {

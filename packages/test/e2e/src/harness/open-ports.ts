@@ -10,16 +10,16 @@ const stranger = '203.0.113.100';
 const firstEphemeralPort = 32_768;
 
 /** The store rejects TLS without a client certificate, and plain HTTP with 400. */
-const store = { '2379/tcp': 'http 400', '2380/tcp': 'http 400', '2381/tcp': 'http 200' };
+const store = { '2379/tcp': 'http 400', '2380/tcp': 'http 400', '2381/tcp': 'http 403' };
 const node = {
   '8472/udp': 'nothing',
-  '9153/tcp': 'http 200',
+  '9153/tcp': 'http 403',
   '10053/tcp': 'nothing',
   '10053/udp': 'nothing',
   '10080/tcp': 'http 404',
   '10250/tcp': 'https 401',
-  '10252/tcp': 'http 200',
-  '10256/tcp': 'http 200',
+  '10252/tcp': 'http 403',
+  '10256/tcp': 'http 403',
   '10443/tcp': 'https 404',
 };
 
@@ -35,7 +35,7 @@ export const exposure: Readonly<Record<'store' | 'node' | 'controlPlane' | 'virt
     '10257/tcp': 'https 401',
     '10259/tcp': 'https 401',
   },
-  virtualIp: { '8404/tcp': 'http 200', '8682/udp': 'nothing' },
+  virtualIp: { '8404/tcp': 'http 403', '8682/udp': 'nothing' },
 };
 
 /** Visits each port on which a machine listens, from the machines' own bridge. */

@@ -73,6 +73,9 @@ test('an Ingress gets a certificate by ACME', async () => {
   );
   await shell('kubectl create ingress shop --rule="shop.test/*=hello:80,tls=shop-tls"');
   for (const name of names) await eventually(`${name} serves the certificate`, () => visit(name, 'shop.test'), patienceMs);
+  const redirect = `curl -s -o /dev/null -w '%{redirect_url}' --connect-to ::${machines.address('n1')}: http://shop.test`;
+  assert.equal(await shell(`${redirect}/cart`), 'https://shop.test/cart');
+  assert.equal(await shell(`${redirect}:30081/`), 'https://shop.test:30082/');
 });
 
 test('why explains a failed validation, and its command retries the order', async () => {

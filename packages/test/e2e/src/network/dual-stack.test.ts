@@ -63,17 +63,32 @@ describe('a cluster of machines adds IPv6', { timeout: 1_500_000 }, () => {
   });
   after(() => site?.end());
 
+  const siteAddresses = () => kubectl("get ingress site -o jsonpath='{.status.loadBalancer.ingress[*].ip}'");
+  const isRefused = async (address: string) => {
+    for (const port of [80, 30_081]) await gets(() => curl(`http://[${address}]:${port}`).catch(String), /curl: \(7\)/);
+  };
+
+  test('a machine with a private IPv4 address serves no site on its global IPv6 address unasked', async () => {
+    await gets(() => curl(`http://${site.machines.address('n1')}`), /./);
+    await isRefused(ipv6.n1);
+    await gets(siteAddresses, /^[\d. ]+$/);
+  });
+
+  test('a label publishes one machine, and the setting overrides it', async () => {
+    await kubectl('label node n1 flotilla.local/gateway-ipv6=true');
+    await gets(() => curl(`http://[${ipv6.n1}]`), client);
+    await gets(siteAddresses, `[\\d. ]+ ${ipv6.n1}`);
+    await site.sh('cp1', docsBlock('packages/docs/setup/ipv6.md', 'ipv6=true').replace('ipv6=true', 'ipv6=false'));
+    await isRefused(ipv6.n1);
+    await gets(siteAddresses, /^[\d. ]+$/);
+  });
+
   test("an IPv4 cluster serves Ingresses on its hosts' IPv6 addresses, with the client's address", async () => {
+    await site.sh('cp1', docsBlock('packages/docs/setup/ipv6.md', 'ipv6=true'));
     for (const address of Object.values(ipv6))
       for (const port of [80, 30_081]) await gets(() => curl(`http://[${address}]:${port}`), client);
     await gets(() => curl(`https://[${ipv6.cp1}]`, '-k'), client);
-  });
-
-  test('an upgraded cluster does so only once its owner opts in', async () => {
-    await kubectl('annotate namespace kube-system legacy.flotilla.local/ipv4-only-gateway=true');
-    for (const port of [80, 30_081]) await gets(() => curl(`http://[${ipv6.n1}]:${port}`).catch(String), /curl: \(7\)/);
-    await site.sh('cp1', docsBlock('packages/docs/operate/upgraded-clusters.md', 'ipv4-only-gateway-'));
-    await gets(() => curl(`http://[${ipv6.n1}]`), client);
+    await gets(siteAddresses, `[\\d. ]+ ${ipv6.cp1} ${ipv6.n1}`);
   });
 
   test('the cluster gains IPv6 CIDRs, and why names the pods that lack an address', async () => {

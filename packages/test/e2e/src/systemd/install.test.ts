@@ -76,8 +76,8 @@ describe('three bare hosts and a release archive', () => {
     for (const address of external)
       await settle(`${address} serves the site`, async () => {
         for (const port of [443, 30_082]) assert.equal(await site(address, port), bridge.address);
-        for (const port of [80, 30_081])
-          assert.equal(await curl('-H', 'host: web.example', `${address}:${port}`), bridge.address);
+        const follow = ['-L', '--cacert', join(directory, 'tls.crt'), '--connect-to', `::${address}:`];
+        for (const port of [80, 30_081]) assert.equal(await curl(...follow, `http://web.example:${port}/`), bridge.address);
         assert.equal(await curl(`${address}:8080`), 'direct');
       });
     for (const object of ['service/web', 'ingress/web'])

@@ -1,4 +1,4 @@
-import { proxyIdentity } from '@flotilla/api';
+import { gatewaySettings, proxyIdentity } from '@flotilla/api';
 import { allow, events, type RoleSpec, read } from '../../auth/policy/notation.js';
 import { authenticatedGroup, serviceAccountsGroup, systemMasters, unauthenticatedGroup } from '../../requests/user-info.js';
 import { allControllersRole, controllerNames } from './controller-roles.js';
@@ -72,6 +72,7 @@ export const namespacedRoles: readonly NamespacedRole[] = [
     name: 'extension-apiserver-authentication-reader',
     rules: [allow(read, 'core', 'configmaps', 'extension-apiserver-authentication')],
   },
+  { namespace: kubeSystem, name: 'flotilla:proxy', rules: [allow('list watch', 'core', 'configmaps', gatewaySettings.name)] },
   { namespace: kubeSystem, ...leader('kube-controller-manager') },
   { namespace: kubeSystem, ...leader('kube-scheduler') },
   { namespace: kubeSystem, name: 'system:controller:bootstrap-signer', rules: [allow(read, 'core', 'secrets')] },
@@ -113,6 +114,7 @@ export const roleBindings: readonly NamespacedBinding[] = [
   { namespace: kubeSystem, ...bind('system:controller:cloud-provider', account('cloud-provider')) },
   { namespace: kubeSystem, ...bind('system:controller:token-cleaner', account('token-cleaner')) },
   { namespace: kubePublic, ...bind('system:controller:bootstrap-signer', account('bootstrap-signer')) },
+  { namespace: kubeSystem, ...bind('flotilla:proxy', group(proxyIdentity.group)) },
   // Specific to Flotilla: bind these controllers' Roles to the controller manager's own user too, because it
   // can run all controllers under that identity.
   { ...asManager('bootstrap-signer'), namespace: kubeSystem },

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { kinds, type ServiceSpec } from '@flotilla/api';
+import { gatewaySettings, kinds, type ServiceSpec } from '@flotilla/api';
 import { nodeLoadBalancer, portsHeldOnNodes } from '@flotilla/client';
 import { eventually } from '@flotilla/testing';
 import { startControllers } from '../../testing/running-controllers.js';
@@ -142,4 +142,20 @@ test("publishes node addresses in a Service's families, and no private IPv6 addr
   await addAddress('n1', 'ExternalIP', '203.0.113.1');
   await expectStatus('dual', ['203.0.113.1', '2001:db8::1']);
   await expectStatus('six', ['2001:db8::1', 'fd00::2']);
+});
+
+test("a gateway's Service lists the IPv6 addresses that its nodes report, and no other Service does", async (t) => {
+  const { services, nodes, setNode, create, expectStatus } = await start(t);
+  const report = (name: string, addresses: string) =>
+    nodes.patch(name, { metadata: { annotations: { [gatewaySettings.ipv6Annotation]: addresses } } }, { type: 'merge' });
+  await create('other', 81);
+  await create('gateway', 80);
+  await services.patch('gateway', { metadata: { labels: { 'flotilla.local/gateway-uid': 'a' } } }, { namespace, type: 'merge' });
+  await report('n1', '2001:db8::1,2001:db8::2,fd00::1,192.0.2.9,invalid');
+  await expectStatus('gateway', [...both, '2001:db8::1', '2001:db8::2', 'fd00::1']);
+  await expectStatus('other', both);
+  await setNode(2, 'True', '203.0.113.2');
+  await expectStatus('gateway', ['203.0.113.2', '2001:db8::1', '2001:db8::2']);
+  await report('n1', '');
+  await expectStatus('gateway', ['203.0.113.2']);
 });

@@ -8,8 +8,7 @@ import {
   resourceTypes,
   type Service,
 } from '@flotilla/api';
-import { ipFamilies } from '@flotilla/base';
-import { isGatewayService, joinKey, keyOf, nodeLoadBalancer, servesLoadBalancers, watchGatewayIpv6 } from '@flotilla/client';
+import { gatewayIpv6Addresses, joinKey, keyOf, nodeLoadBalancer, servesLoadBalancers } from '@flotilla/client';
 import { changed, done, type ManagerContext, type Runnable, timestamp, tryEach } from '@flotilla/controller-kit';
 import { type Assignment, hostPortsOf, isReady, planNodeAddresses } from './plan-node-addresses.js';
 
@@ -30,7 +29,6 @@ export function startNodeLoadBalancer(context: ManagerContext, reservedPorts: re
   slices.addIndex(byService, (slice) => [serviceKeyOf(slice)]);
   const events = recorder('service-controller');
   const controller = newController(name);
-  const hasGatewayIpv6 = watchGatewayIpv6(informers, () => controller.queue.add(everything[0]));
 
   const record = async (service: Persisted<Service>, assignment: Assignment | undefined, signal: AbortSignal) => {
     if (assignment === undefined) return withdraw(context, service, signal);
@@ -52,7 +50,6 @@ export function startNodeLoadBalancer(context: ManagerContext, reservedPorts: re
       services: relevant,
       nodes: nodes.list(),
       reservedPorts,
-      familiesOf: (service) => (isGatewayService(service) && hasGatewayIpv6() ? ipFamilies : undefined),
       podsWithHostPort: (port) => pods.byIndex(byHostPort, port),
       endpointNodes: (service) => slices.byIndex(byService, keyOf(service)).flatMap(readyNodesOf),
     });
@@ -60,7 +57,8 @@ export function startNodeLoadBalancer(context: ManagerContext, reservedPorts: re
     return done;
   };
 
-  const placement = (node: Node) => JSON.stringify([node.status?.addresses, isReady(node), servesLoadBalancers(node)]);
+  const placement = (node: Node) =>
+    JSON.stringify([node.status?.addresses, isReady(node), servesLoadBalancers(node), gatewayIpv6Addresses(node)]);
   return controller
     .watches(services, (service) => (isRelevant(service) ? everything : []))
     .watches(nodes, () => everything, changed(placement))

@@ -1,7 +1,16 @@
 import type { LoadBalancerIngress, Node, Persisted, Pod, Service } from '@flotilla/api';
 import { isLost } from '@flotilla/api';
 import { compareText, familyOf, isInCidr, isStandardAddress } from '@flotilla/base';
-import { keyOf, nodeLoadBalancer, portKey, portsHeldOnNodes, servesLoadBalancers } from '@flotilla/client';
+import {
+  gatewayIpv6Addresses,
+  isGatewayService,
+  keyOf,
+  nodeLoadBalancer,
+  portKey,
+  portsHeldOnNodes,
+  servesLoadBalancers,
+} from '@flotilla/client';
+import { isPublicAddress } from '@flotilla/system';
 
 export interface NodeAddressInputs {
   readonly services: readonly Persisted<Service>[];
@@ -9,8 +18,6 @@ export interface NodeAddressInputs {
   /** The ports of the cluster's own processes, by `portKey`. */
   readonly reservedPorts: readonly string[];
   podsWithHostPort(port: string): readonly Persisted<Pod>[];
-  /** Overrides the families in which a Service is published. */
-  familiesOf?(service: Service): readonly string[] | undefined;
   /** The names of the nodes that have a ready endpoint of a Service. */
   endpointNodes(service: Persisted<Service>): readonly string[];
 }
@@ -68,8 +75,10 @@ function assign(service: Persisted<Service>, owners: Map<string, string>, inputs
   const candidates = inputs.nodes.filter(servesLoadBalancers);
   if (candidates.length === 0)
     return pending('NoNodes', `no node can serve it; add one without the label ${nodeLoadBalancer.exclusionLabel}`);
-  const families = inputs.familiesOf?.(service) ?? service.spec.ipFamilies ?? ['IPv4'];
-  if (publishedAddresses(candidates, families).length === 0)
+  const families = service.spec.ipFamilies ?? ['IPv4'];
+  const addressesOn = (nodes: readonly Node[]) =>
+    isGatewayService(service) ? gatewayAddresses(nodes) : publishedAddresses(nodes, families);
+  if (addressesOn(candidates).length === 0)
     return pending('NoNodes', `no node has an ${families.join(' or ')} address; give one an address, or change spec.ipFamilies`);
 
   const name = ownerName(service);
@@ -86,7 +95,7 @@ function assign(service: Persisted<Service>, owners: Map<string, string>, inputs
     for (const pod of inputs.podsWithHostPort(port))
       if (nodes.delete(pod.spec.nodeName)) conflicts.push(`port ${port} of ${pod.spec.nodeName} is used by Pod ${keyOf(pod)}`);
 
-  const addresses = ports.length === 0 ? [] : publishedAddresses(healthiest([...nodes.values()], service, inputs), families);
+  const addresses = ports.length === 0 ? [] : addressesOn(healthiest([...nodes.values()], service, inputs));
   // Use ipMode Proxy. Nodes report these addresses themselves, so with ipMode VIP a node could make every
   // proxy intercept traffic to any address.
   const ingress = addresses.map((ip) => ({ ip, ipMode: 'Proxy' as const, ports }));
@@ -125,6 +134,19 @@ function publishedAddresses(nodes: readonly Node[], families: readonly string[])
     const internal = ofType('InternalIP', family).filter((address) => !hasExternal || isInCidr(address, '2000::/3'));
     return [...new Set(external.length > 0 ? external : internal)].sort();
   });
+}
+
+/** Every address on which the nodes serve the gateway, but no private one beside external ones. */
+function gatewayAddresses(nodes: readonly Node[]): readonly string[] {
+  const ipv4 = (wanted: string) =>
+    nodes
+      .flatMap(({ status }) => status?.addresses ?? [])
+      .filter(({ type, address }) => type === wanted && isStandardAddress(address) && familyOf(address) === 'IPv4')
+      .map(({ address }) => address);
+  const external = ipv4('ExternalIP');
+  const internal = ipv4('InternalIP').filter((address) => external.length === 0 || isPublicAddress(address));
+  const ipv6 = nodes.flatMap(gatewayIpv6Addresses).filter((address) => external.length === 0 || isInCidr(address, '2000::/3'));
+  return [...new Set([...external.sort(), ...internal.sort(), ...ipv6.sort()])];
 }
 
 function needsLoadBalancer({ metadata, spec }: Service): boolean {

@@ -2,6 +2,7 @@ import { backedUpClaims } from './backed-up-claims.js';
 import type { UpgradeCheck } from './check.js';
 import { daemonSettingsCheck } from './daemon-settings.js';
 import { evictionThresholdsCheck } from './eviction-thresholds.js';
+import { expiredCertificates, httpsRedirects } from './https-redirects.js';
 import { imageProxyCheck } from './image-proxy.js';
 import { oldContainers, oldMachines } from './old-releases.js';
 import { switchChecks } from './switches/index.js';
@@ -17,5 +18,7 @@ export const upgradeChecks: readonly UpgradeCheck[] = [
   imageProxyCheck,
   evictionThresholdsCheck,
   ...switchChecks,
+  expiredCertificates,
+  httpsRedirects,
   backedUpClaims,
 ];
