@@ -29,6 +29,21 @@ test('an hour without faults gives no message, and one heartbeat a minute', asyn
   assert.equal(await warningsOf(site), '');
 });
 
+test('an unconfirmed heartbeat URL is not called, and "why" names the command that confirms it', async (t) => {
+  const site = await SimulatedSite.start(t);
+  await saveSettings(site.client, siteSettings, true);
+  await site.pass(1);
+  const before = site.heartbeats;
+  await site.pass(5);
+  assert.equal(site.heartbeats, before);
+  assert.match((await diagnoseCluster(site.client)).warnings?.[0]?.fix ?? '', /"flotilla alerts confirm"/);
+
+  await saveSettings(site.client, siteSettings);
+  await site.pass(2);
+  assert.ok(site.heartbeats > before);
+  assert.equal(await warningsOf(site), '');
+});
+
 test('a problem that lasts is sent once within two minutes, and again at its end; a brief one is not', async (t) => {
   const site = await SimulatedSite.start(t);
   await lasts(site, [failedBackup], 0.7);

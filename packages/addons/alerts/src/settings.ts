@@ -42,6 +42,23 @@ export function parseSettings(data: SettingsData): Settings {
   };
 }
 
+/**
+ * Applies changes to the saved settings. What they leave undefined stays, and `null` removes a setting.
+ * @throws ConfigError for an invalid webhook
+ */
+export function changedSettings(saved: SettingsData, changes: Readonly<Record<string, string | null | undefined>>): SettingsData {
+  const data = { ...saved };
+  // The saved format is that of the earlier receiver.
+  const { webhook } = changes;
+  if (webhook && webhook !== saved['webhook'] && formatOf(parseUrl(webhook, 'webhook')) !== undefined) delete data['format'];
+
+  for (const [key, value] of Object.entries(changes)) {
+    if (value === null) delete data[key];
+    else if (value !== undefined) data[key] = value;
+  }
+  return data;
+}
+
 function parseUrl(text: string, name: string): URL {
   const url = /^\s*\S+\s*$/.test(text) && URL.canParse(text) ? new URL(text) : undefined;
   if (url?.protocol !== 'https:' && url?.protocol !== 'http:')

@@ -6,6 +6,7 @@ import {
   type Persisted,
   resourceTypes,
   type Secret,
+  unconfirmedHeartbeatAnnotation,
 } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import type { Ledger } from './alert.js';
@@ -52,6 +53,7 @@ export const emptyRecord: SharedRecord = { version: 1, holder: '', renewals: 0, 
 /** The settings and the record, as one API server has returned them. */
 export interface Stored {
   readonly client: ApiClient;
+  /** Without a heartbeat URL that is unconfirmed. */
   readonly settings: SettingsData;
   readonly settingsUid: string;
   /** Undefined if it is missing or unreadable. */
@@ -86,9 +88,10 @@ export async function readStored(client: ApiClient, signal: AbortSignal): Promis
   const get = (name: string) => client.resource(resourceTypes.secrets).get(name, { namespace, signal }).catch(ignoreNotFound);
   const [settings, record] = await Promise.all([get(alertNames.settings), get(alertNames.record)]);
   if (settings === undefined) return null;
+  const { data, isHeartbeatUnconfirmed } = savedIn(settings);
   return {
     client,
-    settings: decode(settings),
+    settings: isHeartbeatUnconfirmed ? { ...data, heartbeat: undefined } : data,
     settingsUid: settings.metadata.uid,
     record: record && parseRecord(decode(record)['record'] ?? ''),
     resourceVersion: record?.metadata.resourceVersion,
@@ -140,13 +143,31 @@ async function updateOrCreate<T>(update: () => Promise<T>, create: () => Promise
   }
 }
 
+export interface SavedSettings {
+  readonly data: SettingsData;
+  /** Whether a restore has brought the heartbeat URL, which the original cluster may still use. */
+  readonly isHeartbeatUnconfirmed: boolean;
+}
+
+function savedIn(secret: Persisted<Secret>): SavedSettings {
+  const isHeartbeatUnconfirmed = secret.metadata.annotations?.[unconfirmedHeartbeatAnnotation] !== undefined;
+  return { data: decode(secret), isHeartbeatUnconfirmed };
+}
+
+/** @returns undefined if alerts are off */
+export async function readSettings(client: ApiClient): Promise<SavedSettings | undefined> {
+  const secret = await client.resource(resourceTypes.secrets).get(alertNames.settings, { namespace }).catch(ignoreNotFound);
+  return secret && savedIn(secret);
+}
+
 /** Replaces the settings. Every control plane follows within a round. */
-export async function saveSettings(client: ApiClient, data: SettingsData): Promise<void> {
+export async function saveSettings(client: ApiClient, data: SettingsData, isHeartbeatUnconfirmed = false): Promise<void> {
   const secrets = client.resource(resourceTypes.secrets);
+  const annotations = { [unconfirmedHeartbeatAnnotation]: 'true' };
   const secret = {
     apiVersion: 'v1',
     kind: 'Secret',
-    metadata: { name: alertNames.settings, namespace },
+    metadata: { name: alertNames.settings, namespace, ...(isHeartbeatUnconfirmed && { annotations }) },
     data: encode(data),
   } as const;
   const saved = await updateOrCreate(

@@ -140,3 +140,17 @@ test('a rejected setting of the gateways gets a warning until it is changed', ()
   assert.match(causes([settings, rejectionOf('7')]), /rejected a setting: hsts-max-age is invalid$/);
   assert.equal(causes([settings, rejectionOf('6')]), '');
 });
+
+test('suspended users are named with the command that resumes them', () => {
+  const annotations = { 'flotilla.local/suspended': 'true' };
+  const user = (name: string, fields = {}) => make('ServiceAccount', name, {}, { namespace: 'flotilla-users', ...fields });
+  assert.equal(causes([user('eve')]), '');
+  const [warning] = clusterWarnings(viewOf([user('ann', { annotations }), user('bob', { annotations }), user('eve')]));
+  assert.match(warning?.fix ?? '', /"flotilla user resume ann bob"/);
+});
+
+test('a branched history is named with the command that deletes the other branch', () => {
+  const annotations = { [backupAnnotations.host]: 'cp1', [backupAnnotations.otherBranches]: '0123abcd' };
+  const [warning] = clusterWarnings(viewOf([make('ConfigMap', 'status', {}, { namespace: 'kube-system', annotations })]));
+  assert.match(warning?.fix ?? '', /"flotilla backup delete-branch 0123abcd --repository/);
+});

@@ -15,6 +15,7 @@ import { mayBeOnMachines } from './infrastructure/cluster-kind.js';
 import { inodesFix, scarcest } from './infrastructure/disk.js';
 import { gatewaySettingsWarnings } from './infrastructure/gateway-settings.js';
 import { lastCompleteBackup } from './infrastructure/restore-advice.js';
+import { restoreWarnings } from './infrastructure/restored.js';
 import { settingsWarnings, unsignedConfigWarnings } from './infrastructure/settings.js';
 import { redundancyWarnings } from './infrastructure/store.js';
 import { quotaWarnings } from './infrastructure/store-capacity.js';
@@ -53,6 +54,7 @@ export function clusterWarnings(view: View): readonly Warning[] {
     ...settingsWarnings(view),
     ...unsignedConfigWarnings(view),
     ...alertWarnings(view),
+    ...restoreWarnings(view),
   ];
 }
 

@@ -79,6 +79,7 @@ export const commandClasses: Readonly<Record<string, CommandClass>> = {
   logs: reads,
   doctor: reads,
   'alerts set': acts('requests'),
+  'alerts confirm': converges('requests'),
   'alerts unset': converges('requests'),
   'alerts run': serves,
 
@@ -114,6 +115,7 @@ export const commandClasses: Readonly<Record<string, CommandClass>> = {
   'user create': acts('requests'),
   'user list': reads,
   'user revoke': converges('requests'),
+  'user resume': converges('requests'),
   'certs check-expiration': reads,
   'certs renew': converges('own lock'),
   'certs rotate-ca': converges('refused'),
@@ -132,6 +134,7 @@ export const commandClasses: Readonly<Record<string, CommandClass>> = {
   'backup schedule': converges('own lock'),
   'backup now': acts('own lock'),
   'backup unschedule': converges('requests'),
+  'backup delete-branch': converges('own lock'),
   'backup task': serves,
   restore: acts('refused'),
   replace: converges('refused'),

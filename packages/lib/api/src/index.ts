@@ -40,7 +40,7 @@ export {
   type TlsListener,
   type TlsSecret,
 } from './conventions/acme-selection.js';
-export { alertAnnotations, alertNames } from './conventions/alerts.js';
+export { alertAnnotations, alertNames, unconfirmedHeartbeatAnnotation } from './conventions/alerts.js';
 export { isExcludedFromBackups, isLocalDirectory } from './conventions/backed-up-volumes.js';
 export { backupChecksOf } from './conventions/backup-checks.js';
 export {
@@ -141,6 +141,7 @@ export { rootCaConfigMapName } from './conventions/root-ca.js';
 export { currentCertificateAnnotation, reservedNameReason } from './conventions/serving-request.js';
 export { type SettingsReport, settingsAnnotations, settingsReportOf } from './conventions/settings.js';
 export { storeLearnersAnnotation, storeLearnersOf } from './conventions/store-learners.js';
+export { isSuspendedUser, suspendedAnnotation, usersNamespace } from './conventions/users.js';
 export { rejectedCertificateEvent, webhookHost } from './conventions/webhook-events.js';
 export { type WireguardEntry, WireguardTopology, wireguardAnnotation } from './conventions/wireguard.js';
 export { type CustomDefinitionParts, customDefinition, type RuleCheck, schemaOf } from './custom/custom-definition.js';

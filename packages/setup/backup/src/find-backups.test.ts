@@ -43,7 +43,7 @@ test('a new claim does not get the data of a deleted one with its name', async (
 });
 
 test('an unreadable backup is skipped and named', async () => {
-  const plane = { client: { request() {} }, registry: { get: async () => ({ metadata: { uid: 'own' } }) } };
+  const plane = { client: { request() {} }, registry: { get: async () => ({ metadata: { uid: 'own' } }), readRecord() {} } };
   const repository = {
     list: async () => ['a', 'damaged'].map((id, i) => ({ id, hostname: 'own', time: new Date(i).toISOString() })),
     outline: (id: string) => (id === 'a' ? backup(id, 'old').outline() : Promise.reject(new Error(id))),

@@ -1,10 +1,11 @@
 import type { PersistentVolume } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import type { ControlPlane } from './access/control-plane.js';
-import type { BackupOutline, SavedVolume } from './archive/format.js';
+import { clusterIdOf, ownBranch } from './access/own-branch.js';
+import type { BackupOutline, Branch, SavedVolume } from './archive/format.js';
 import { readOutline } from './archive/read-archive.js';
 import { restoreIdOf } from './archive/restore-id.js';
-import { clusterIdOf } from './create/create-backup.js';
+import { isInHistory } from './locations/branches.js';
 import type { Repository } from './locations/repository.js';
 import { scheduledRepository } from './locations/scheduled-repository.js';
 import type { Reporter } from './reporter.js';
@@ -20,7 +21,7 @@ export interface BackupSources {
 export interface Candidate {
   readonly id: string;
   readonly timeMs: number;
-  /** False for a backup of another cluster, from which a namespace may have been restored. */
+  /** False for a backup of another cluster or branch, from which a namespace may have been restored. */
   readonly isOwn: boolean;
   /** @returns undefined, after a warning, if it cannot be read */
   outline(): Promise<BackupOutline | undefined>;
@@ -39,16 +40,16 @@ export async function listBackups(
   { file, repository }: BackupSources,
   reporter: Reporter,
 ): Promise<Listing> {
-  const clusterId = await clusterIdOf(plane);
   if (file !== undefined) {
     const outline = await readOutline(file.read());
-    const isOwn = outline.manifest.clusterId === clusterId;
+    const isOwn = outline.manifest.clusterId === (await clusterIdOf(plane));
     return {
       candidates: [{ id: file.name, timeMs: 0, isOwn, outline: async () => outline, read: file.read }],
       unread: [],
     };
   }
 
+  const branch = await ownBranch(plane);
   const unread: string[] = [];
   const skip: Skip = (what, error) => {
     unread.push(what);
@@ -57,8 +58,8 @@ export async function listBackups(
 
   const candidates =
     repository === undefined
-      ? await scheduledCandidates(plane, clusterId, skip, reporter)
-      : await candidatesIn(repository, clusterId, skip);
+      ? await scheduledCandidates(plane, branch, skip, reporter)
+      : await candidatesIn(repository, branch, skip);
   candidates.sort((a, b) => Number(b.isOwn) - Number(a.isOwn) || b.timeMs - a.timeMs);
   return { candidates, unread };
 }
@@ -66,13 +67,13 @@ export async function listBackups(
 type Skip = (what: string, error: unknown) => undefined;
 
 /** The backups in the repositories of the cluster's schedules. */
-async function scheduledCandidates(plane: ControlPlane, clusterId: string, skip: Skip, reporter: Reporter): Promise<Candidate[]> {
+async function scheduledCandidates(plane: ControlPlane, branch: Branch, skip: Skip, reporter: Reporter): Promise<Candidate[]> {
   const candidates: Candidate[] = [];
   for (const { owner, settings } of await new SharedSchedules(plane).list()) {
     if (settings === undefined) continue;
     try {
       const repository = await scheduledRepository(settings.repository, reporter);
-      candidates.push(...(await candidatesIn(repository, clusterId, skip)));
+      candidates.push(...(await candidatesIn(repository, branch, skip)));
     } catch (error) {
       skip(`the backups of the schedule of ${owner}`, error);
     }
@@ -80,13 +81,14 @@ async function scheduledCandidates(plane: ControlPlane, clusterId: string, skip:
   return candidates;
 }
 
-async function candidatesIn(repository: Repository, clusterId: string, skip: Skip): Promise<Candidate[]> {
-  return (await repository.list()).map(({ id, time, hostname }) => {
+async function candidatesIn(repository: Repository, branch: Branch, skip: Skip): Promise<Candidate[]> {
+  return (await repository.list()).map((backup) => {
+    const { id, time } = backup;
     let outline: Promise<BackupOutline | undefined> | undefined;
     return {
       id: id.slice(0, 8),
       timeMs: Date.parse(time),
-      isOwn: hostname === clusterId,
+      isOwn: isInHistory(backup, branch),
       outline() {
         outline ??= repository.outline(id).catch((error: unknown) => skip(`backup ${id.slice(0, 8)}`, error));
         return outline;

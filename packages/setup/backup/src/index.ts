@@ -1,9 +1,12 @@
 export { withControlPlane } from './access/control-plane.js';
-export { type BackupOutline, type Contents, errorsOf, isPartial } from './archive/format.js';
+export { ownBranch } from './access/own-branch.js';
+export { type BackupOutline, type Branch, branchOf, type Contents, errorsOf, isPartial } from './archive/format.js';
 export { readArchive, readOutline } from './archive/read-archive.js';
 export { createBackup } from './create/create-backup.js';
 export { recordManualBackup } from './create/record-backup.js';
+export { chooseBranch, forgetBranch } from './delete-branch.js';
 export { decrypted, encryptionFor } from './locations/age.js';
+export { branchText } from './locations/branches.js';
 export { kindOfFile } from './locations/file-kind.js';
 export { fileDestination, fileSource } from './locations/files.js';
 export { Repository } from './locations/repository.js';
@@ -17,13 +20,13 @@ export {
   checkPreparedRestore,
   hasPreparedRestore,
   type PreparedRestore,
-  preparedCredentials,
+  preparedAccess,
   prepareRestore,
   refusePreparedRestore,
 } from './restore/prepare-restore.js';
 export { restoreNamespace } from './restore/restore-namespace.js';
 export { restoreVolumes } from './restore/restore-volumes.js';
-export { recordBeforeRestore, reviewRestoredStore } from './restore/snapshot-access.js';
+export { recordBeforeRestore, recordUnknownCluster, reviewRestoredStore } from './restore/snapshot-access.js';
 export { pressureWarning } from './room/transit.js';
 export { backUpNow } from './schedule/back-up-now.js';
 export { checkSchedules, reportChecks } from './schedule/check-schedules.js';

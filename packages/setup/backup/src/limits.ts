@@ -85,3 +85,5 @@ export const restoredQuota = { defaultBytes: 2 * 2 ** 30, fullShare: 0.9, spareB
 export const writeAttemptsMax = 20;
 /** A retained volume is recognized by the backups from before this many restores of its claim. */
 export const claimHistoryMax = 20;
+/** How much later than its manifest restic may date a backup. Early releases did not wait for restic to start. */
+export const snapshotTimeLagMs = 1_000;

@@ -48,7 +48,7 @@ export { upgradeFindings } from './commands/upgrade/findings.js';
 export { joinVersionCheck, machineVersions, upgradeOrderCheck } from './commands/upgrade/machine-versions.js';
 export { pendingReleaseNotes } from './commands/upgrade/release-notes.js';
 export { upgradeSteps } from './commands/upgrade/upgrade.js';
-export { createUserSteps, listUsers, revokeUserSteps } from './commands/users/users.js';
+export { createUserSteps, listUsers, resumeUserSteps, revokeUserSteps } from './commands/users/users.js';
 export {
   checkEndpoint,
   checkPool,

@@ -1,4 +1,15 @@
-import { decrypted, fileSource, type Reporter, Repository, reportBytes, repositorySettings } from '@flotilla/backup';
+import {
+  type Branch,
+  decrypted,
+  fileSource,
+  ownBranch,
+  type Reporter,
+  Repository,
+  reportBytes,
+  repositorySettings,
+  withControlPlane,
+} from '@flotilla/backup';
+import { errorMessage } from '@flotilla/base';
 import { StateDir } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { type Command, Option } from 'commander';
@@ -52,13 +63,25 @@ export function repositoryOf(flags: SourceFlags, reporter: Reporter): Repository
   return settings && new Repository(settings, reporter);
 }
 
+/** @returns undefined unless this host is a control plane of a running cluster */
+export async function runningBranch(flags: PkiFlags, reporter: Reporter): Promise<Branch | undefined> {
+  try {
+    const state = stateOf(flags);
+    if (!state.load()?.specs.some(({ component }) => component === 'apiserver')) return undefined;
+    return await withControlPlane(state, ownBranch);
+  } catch (error) {
+    reporter.warn(`cannot ask this host's cluster which backups are its own: ${errorMessage(error)}`);
+    return undefined;
+  }
+}
+
 /**
  * Opens a backup for reading.
  * @param name a file path, or a backup's name if the flags select a backup repository
  */
 export function sourceOf(
   name: string | undefined,
-  flags: SourceFlags,
+  flags: PkiFlags & SourceFlags,
   reporter: Reporter,
   { isForRestore = false } = {},
 ): AsyncIterable<Buffer> {
@@ -67,6 +90,7 @@ export function sourceOf(
     throw new ConfigError('name a backup file, or "-" for standard input, or pass --repository');
 
   const keys = { passwordFile: flags.passwordFile, identityFile: flags.identity };
-  const source = repository?.read(name ?? 'latest', isForRestore) ?? decrypted(fileSource(String(name)), keys);
+  const options = { isForRestore, runningBranch: () => runningBranch(flags, reporter) };
+  const source = repository?.read(name ?? 'latest', options) ?? decrypted(fileSource(String(name)), keys);
   return reportBytes(source, 'Reading the backup', reporter);
 }

@@ -6,7 +6,7 @@ import {
   importStore,
   isPartial,
   openForBackups,
-  preparedCredentials,
+  preparedAccess,
   prepareRestore,
   pressureWarning,
   readArchive,
@@ -21,9 +21,11 @@ import {
 } from '@flotilla/backup';
 import { lockWaitMs, StateDir, takeLock, volumesDisk } from '@flotilla/cluster';
 import { ConfigError, listFlag, withProgress } from '@flotilla/process';
+import type { Command } from 'commander';
 import { renderColumns } from '../columns.js';
 import { defineCommand, type SubcommandGroup } from '../command.js';
 import { refuseSnapshot } from '../wrong-restore.js';
+import { deleteBranch } from './delete-branch.js';
 import {
   addPkiFlag,
   addRecreateFlag,
@@ -33,11 +35,12 @@ import {
   type RepositoryFlags,
   repositoryOf,
   repositorySettingsOf,
+  runningBranch,
   type SourceFlags,
   sourceOf,
   stateOf,
 } from './flags.js';
-import { omissionsText, setupLines, startText } from './next-steps.js';
+import { accessLines, omissionsText, setupLines, startText } from './next-steps.js';
 import { consoleReporter, describeOutline, openingRepositoryText, partialExitCode, partialText, summaryOf } from './output.js';
 import { now, schedule, unschedule } from './schedule.js';
 import { exitOnSignals, interruptible } from './signals.js';
@@ -87,18 +90,23 @@ const create = defineCommand<CreateFlags>({
   },
 });
 
-const list = defineCommand<SourceFlags>({
+function addReadingFlags(command: Command): void {
+  addPkiFlag(command);
+  addSourceFlags(command);
+}
+
+const list = defineCommand<PkiFlags & SourceFlags>({
   name: 'list',
-  stateless: true,
   arguments: '[backup]',
   description: "Show a backup's contents, or the backups in a repository",
-  options: addSourceFlags,
+  options: addReadingFlags,
   async run([name], flags) {
     exitOnSignals();
     const reporter = consoleReporter();
     const repository = repositoryOf(flags, reporter);
     if (repository === undefined || name !== undefined) {
-      const reading = repository === undefined ? readOutline(sourceOf(name, flags, reporter)) : repository.outline(String(name));
+      const options = { runningBranch: () => runningBranch(flags, reporter) };
+      const reading = repository?.outline(String(name), options) ?? readOutline(sourceOf(name, flags, reporter));
       console.log(describeOutline(await reading));
       return 0;
     }
@@ -114,12 +122,11 @@ const list = defineCommand<SourceFlags>({
   },
 });
 
-const verify = defineCommand<SourceFlags>({
+const verify = defineCommand<PkiFlags & SourceFlags>({
   name: 'verify',
-  stateless: true,
   arguments: '[backup]',
   description: 'Check every byte of a backup: a file, "-", or an ID in a repository (default: latest)',
-  options: addSourceFlags,
+  options: addReadingFlags,
   async run([name], flags) {
     exitOnSignals();
     const contents = await readArchive(sourceOf(name, flags, consoleReporter()));
@@ -161,7 +168,7 @@ const restore = defineCommand<RestoreFlags>({
     exitOnSignals();
     const { namespace, node: nodePairs, otherStateDirs, restoreAccess: restoresAccess } = flags;
     if (restoresAccess && namespace === undefined)
-      throw new ConfigError('--restore-access needs --namespace; a new cluster always gets all access of the backup');
+      throw new ConfigError('--restore-access needs --namespace; in a new cluster, "flotilla user resume" brings the users back');
     if (flags.overwrite.length > 0 && namespace === undefined)
       throw new ConfigError('--overwrite needs --namespace; restore the cluster first, which leaves a share with data as it is');
     const isFile = name !== undefined && name !== '-' && flags.repository === undefined;
@@ -192,15 +199,10 @@ const restore = defineCommand<RestoreFlags>({
     const pressure = contents.setup?.machine === undefined ? undefined : await pressureWarning(volumesDisk(state) ?? state.root);
     if (pressure !== undefined) reporter.warn(pressure);
 
-    const credentials = await preparedCredentials(state);
-    if (credentials.length > 0)
-      reporter.warn(
-        `these come back with the roles of the backup; revoke again what you have revoked since: ${credentials.join(', ')}`,
-      );
-
     console.log(`Prepared ${state.root} from the backup: ${summaryOf(contents)}${partialText(contents)}`);
     console.log(omissionsText(contents));
     for (const line of [startText(state, contents, otherStateDirs.length > 0), ...setupLines(state, contents)]) console.log(line);
+    for (const line of accessLines(await preparedAccess(state), otherStateDirs.length > 0, flags.selection)) console.log(line);
     return 0;
   },
 });
@@ -232,5 +234,5 @@ const task = defineCommand<PkiFlags>({
 export const backup: SubcommandGroup = {
   name: 'backup',
   description: 'Back up and restore the store, the keys and the volumes',
-  subcommands: [create, list, verify, restore, schedule, now, unschedule, task],
+  subcommands: [create, list, verify, restore, schedule, now, unschedule, deleteBranch, task],
 };

@@ -8,7 +8,7 @@ const quoted = (word: string) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${wor
 /** Says what a prepared cluster lacks, or gets only later. */
 export function omissionsText({ manifest, leftBehind = [] }: PreparedRestore): string {
   const lines = [
-    'Left out: events, Leases of the system, volume attachments, pods that a controller replaces or that were being deleted,',
+    'Left out: events, join tokens, Leases of the system, volume attachments, pods that a controller replaces or that were being deleted,',
     `loaded images that no workload named, static pod manifests, and the Nodes ${manifest.nodes.map(({ name }) => name).join(', ')}. Other pods are scheduled again.`,
     'Volumes are copied to the nodes as they become ready, and get new paths; "flotilla status" lists those that remain or lack files.',
   ];
@@ -75,9 +75,30 @@ export function setupLines(state: StateDir, { setup, hasManifests, resumedSchedu
   for (const { location, everyMs, keep } of setup.schedules) {
     lines.push(
       location === resumedSchedule
-        ? `Backups to ${location} continue, and delete old ones. If the original cluster still runs, restore again with --no-schedule.`
+        ? `Backups to ${location} continue in a new branch. The original's backups stay until you run "flotilla backup delete-branch".`
         : `To continue its backups: flotilla backup schedule --repository ${quoted(location)} --every ${everyMs / 60_000}m --keep ${keep}`,
     );
   }
+  return lines;
+}
+
+/** Says which access waits for the owner's decision. */
+export function accessLines(
+  { users, hasAlerts }: { readonly users: readonly string[]; readonly hasAlerts: boolean },
+  isCompose: boolean,
+  selection: string,
+): readonly string[] {
+  const flotilla = isCompose ? 'docker compose exec control-plane-1 flotilla' : 'flotilla';
+  const lines: string[] = [];
+  if (users.length > 0)
+    lines.push(
+      'Users come back suspended. Once the cluster runs, leave out those whom you have revoked since the backup, and run:',
+      `  ${flotilla} user resume ${users.map(quoted).join(' ')}${selection}`,
+    );
+  if (hasAlerts)
+    lines.push(
+      'If the alerts have a heartbeat URL, it is not called yet. Unless this is a rehearsal, run this once the cluster runs:',
+      `  ${flotilla} alerts confirm${selection}`,
+    );
   return lines;
 }

@@ -1,4 +1,4 @@
-import { type BackupOutline, type Contents, errorsOf, isPartial, type Reporter, sizeText } from '@flotilla/backup';
+import { type BackupOutline, branchOf, type Contents, errorsOf, isPartial, type Reporter, sizeText } from '@flotilla/backup';
 import { progressPrinter, systemClock } from '@flotilla/process';
 import { renderColumns } from '../columns.js';
 
@@ -37,7 +37,7 @@ export function describeOutline(outline: BackupOutline): string {
   return [
     `Created:       ${manifest.createdAt}`,
     `Status:        ${isPartial(outline) ? 'partial' : 'complete'}`,
-    `Cluster:       ${manifest.clusterId}`,
+    `Cluster:       ${branchOf(manifest).id}`,
     `Service CIDR:  ${manifest.serviceCidr}`,
     `Nodes:         ${manifest.nodes.map(({ name }) => name).join(', ')}`,
     `Namespaces:    ${manifest.namespaces.join(', ')}`,

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -82,7 +82,7 @@ test('a store without data warns, and is not recorded as an empty cluster', asyn
   const log = t.mock.method(console, 'log', () => {});
   await record(state, false);
   assert.match(String(log.mock.calls[0]?.arguments), /Warning: .*has no usable data/);
-  assert.equal(existsSync(backupFiles(state).beforeRestore), false);
+  assert.equal(JSON.parse(readFileSync(backupFiles(state).beforeRestore, 'utf8')).isUnknown, true);
 });
 
 test('a member that has been off speaks only for the time until its last heartbeat', async (t) => {

@@ -1,5 +1,5 @@
 import { readFileSync, rmSync } from 'node:fs';
-import { recordBeforeRestore, withControlPlane } from '@flotilla/backup';
+import { recordBeforeRestore, recordUnknownCluster, withControlPlane } from '@flotilla/backup';
 import { errorMessage } from '@flotilla/base';
 import { backupFiles, type StateDir, writePrivate } from '@flotilla/cluster';
 import type { restoreSteps } from '@flotilla/machine';
@@ -39,7 +39,7 @@ async function recordRunning(state: StateDir, restoresAccess: boolean): Promise<
   }
 }
 
-/** The store is often broken when it has to be restored, so a failure only warns. */
+/** The store is often broken when it has to be restored, so a failure does not stop the restore. */
 async function recordStopped(state: StateDir, restoresAccess: boolean): Promise<void> {
   const { beforeRestore } = backupFiles(state);
   if (pathExists(beforeRestore)) {
@@ -51,9 +51,16 @@ async function recordStopped(state: StateDir, restoresAccess: boolean): Promise<
   try {
     await withControlPlane(state, (plane) => recordBeforeRestore(plane, restoresAccess, systemClock.wallMs(), 'stopped'));
   } catch (error) {
+    // A store host has no API server, before whose start the restored store could be changed.
+    const isReviewed = state.load()?.specs.some(({ component }) => component === 'apiserver') === true;
+    if (isReviewed) recordUnknownCluster(state, restoresAccess);
+
+    const access =
+      isReviewed && !restoresAccess
+        ? 'its users come back suspended, and its join tokens are dropped'
+        : 'access that was withdrawn after the snapshot comes back; check "flotilla user list" and "flotilla token list" afterwards';
     console.log(
-      `[restore] Warning: cannot read the current cluster (${errorMessage(error)}), so access that was withdrawn after the snapshot ` +
-        'comes back; check "flotilla user list" and "flotilla token list" afterwards. Volumes that have moved since point to their former nodes',
+      `[restore] Warning: cannot read the current cluster (${errorMessage(error)}), so ${access}. Volumes that have moved since point to their former nodes`,
     );
   }
 }

@@ -2,6 +2,7 @@ import { kubeconfig, openCluster } from '@flotilla/cluster';
 import {
   createUserSteps,
   listUsers,
+  resumeUserSteps,
   revokeUserSteps,
   runWithoutJournal,
   type Step,
@@ -21,6 +22,7 @@ type CreateFlags = KubeconfigFlags &
   OperationFlags & {
     readonly role: string;
     readonly namespace?: readonly string[];
+    readonly allNamespaces: boolean;
     readonly server?: string;
     readonly ttl: number;
   };
@@ -36,8 +38,13 @@ const create = defineCommand<CreateFlags>({
       .requiredOption('--role <name>', 'a ClusterRole, such as view, edit, admin or cluster-admin')
       .option(
         '-n, --namespace <list>',
-        'grant the role only in these namespaces, and enforce Pod Security in those without it (default: in all)',
+        'grant the role in these namespaces, and enforce Pod Security in those without it',
         collect,
+      )
+      .option(
+        '-A, --all-namespaces',
+        "grant the role in all namespaces, where edit or admin can become the cluster's administrator",
+        false,
       )
       .option('--server <url>', 'where the user reaches the API (default: as this command does)');
     durationFlag(command, 'ttl', 'how long the kubeconfig is valid', '720h');
@@ -45,12 +52,16 @@ const create = defineCommand<CreateFlags>({
     addOperationFlags(command);
   },
   async run([name = ''], options) {
-    const { role, namespace: namespaces = [], ttl, server } = options;
+    const { role, namespace: namespaces = [], allNamespaces, ttl, server } = options;
+    if (namespaces.length > 0 && allNamespaces) throw new ConfigError('pass either --namespace or --all-namespaces');
+    if (namespaces.length === 0 && !allNamespaces)
+      throw new ConfigError('pass --namespace with the namespaces in which the role applies, or --all-namespaces');
     if (server !== undefined && !(server.startsWith('https://') && URL.canParse(server)))
       throw new ConfigError('--server: want https://HOST:PORT');
 
     if (options.filename !== undefined) {
       const flags = [`--role=${role}`, `--ttl=${ttl}ms`, ...namespaces.map((namespace) => `--namespace=${namespace}`)];
+      if (allNamespaces) flags.push('--all-namespaces');
       if (server !== undefined) flags.push(`--server=${server}`);
       return runOverSsh(options.filename, options, ['user', 'create', name, ...flags]);
     }
@@ -78,8 +89,10 @@ const create = defineCommand<CreateFlags>({
       // Standard output is the kubeconfig. With --filename, SSH forwards only the progress lines of standard error.
       const notify = (text: string) => console.error(process.stderr.isTTY ? text : progressPrefix + text);
       const safety = await planSafety(client, { name, role, namespaces }, notify);
-      for (const warning of safety.warnings) notify(`Warning: ${warning}`);
-      return runUserSteps([...safety.steps, ...steps], options);
+      const wasSuspended = (await listUsers(client)).some((user) => user.name === name && user.isSuspended);
+      await runUserSteps([...safety, ...steps], options);
+      if (wasSuspended && !options.dryRun) notify(`${name} was suspended, so the user's earlier kubeconfigs are now revoked`);
+      return 0;
     });
   },
 });
@@ -90,11 +103,12 @@ const list = defineCommand<KubeconfigFlags>({
   options: addKubeconfigFlag,
   async run(_, options) {
     const users = await withClient(openCluster(options), listUsers);
-    const rows = users.map(({ name, role, namespaces, expires }) => ({
+    const rows = users.map(({ name, role, namespaces, expires, isSuspended }) => ({
       NAME: name,
       ROLE: role || '<none>',
       NAMESPACES: namespaces.join() || '<none>',
       EXPIRES: expires || '<none>',
+      STATUS: isSuspended ? 'suspended' : 'active',
     }));
     console.log(rows.length === 0 ? 'No users; create one with "flotilla user create".' : renderColumns(rows));
     return 0;
@@ -125,14 +139,29 @@ const revoke = defineCommand<KubeconfigFlags & OperationFlags>({
   },
 });
 
+const resume = defineCommand<KubeconfigFlags & OperationFlags>({
+  name: 'resume',
+  arguments: '<users...>',
+  description: 'Let users whom a restore has suspended use their kubeconfigs again',
+  options(command) {
+    addKubeconfigFlag(command);
+    addOperationFlags(command);
+  },
+  async run(names, options) {
+    if (options.filename !== undefined) return runOverSsh(options.filename, options, ['user', 'resume', ...names]);
+    await withClient(openCluster(options), async (client) => runUserSteps(await resumeUserSteps(client, names), options));
+    if (!options.dryRun) for (const name of names) console.log(`user "${name}" resumed`);
+    return 0;
+  },
+});
+
 /** Keeps no journal: these commands need no state directory, and a revocation must not wait for another operation. */
-async function runUserSteps(steps: readonly Step[], { dryRun }: DryRunFlags): Promise<number> {
+async function runUserSteps(steps: readonly Step[], { dryRun }: DryRunFlags): Promise<void> {
   await runWithoutJournal(steps, { print: console.log, dryRun });
-  return 0;
 }
 
 export const user: SubcommandGroup = {
   name: 'user',
-  description: 'Revocable kubeconfigs for people: create, list, revoke',
-  subcommands: [create, list, revoke],
+  description: 'Revocable kubeconfigs for people: create, list, revoke, resume',
+  subcommands: [create, list, revoke, resume],
 };

@@ -6,87 +6,95 @@ import {
   type ResourceNames,
   resourceTypes,
   StatusError,
-  trustedNamespacesAnnotation,
+  usersNamespace,
 } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
+import { signInNamespace } from '@flotilla/client/sign-in-link';
 import type { Step } from '@flotilla/machine';
-import { powersOf } from './role-powers.js';
+import { ConfigError } from '@flotilla/process';
+import { type Powers, powersOf } from './role-powers.js';
 
 export const enforceLabel = 'pod-security.kubernetes.io/enforce';
-/** Their Secrets and ServiceAccounts are those of the cluster's components, and of all users. */
-export const systemNamespaces: readonly string[] = ['kube-system', 'flotilla-users'];
+/** Their Secrets and ServiceAccounts are those of the cluster's components, of all users, and of the dashboard's administrator. */
+export const systemNamespaces: readonly string[] = ['kube-system', usersNamespace, signInNamespace];
 
-interface Safety {
-  /** To run before the role is granted. */
-  readonly steps: readonly Step[];
-  /** The ways in which the user can still leave the namespaces. */
-  readonly warnings: readonly string[];
+interface Grant {
+  readonly name: string;
+  readonly role: string;
+  readonly namespaces: readonly string[];
 }
 
 interface Workload extends KubernetesObject {
   readonly spec?: { readonly template?: PodParts; readonly jobTemplate?: Pick<Workload, 'spec'> };
 }
 
-/** Plans what keeps a user inside existing namespaces: Pod Security for those that have none, and a warning where that is not enough. */
-export async function planSafety(
-  client: ApiClient,
-  { name, role, namespaces }: { readonly name: string; readonly role: string; readonly namespaces: readonly string[] },
-  notify: (text: string) => void,
-): Promise<Safety> {
-  const steps: Step[] = [];
-  const warnings: string[] = [];
-  const powers = namespaces.length === 0 ? undefined : await powersOf(client, role);
-  if (powers?.getsTokens !== true) return { steps, warnings };
+/**
+ * The steps that keep a user inside existing namespaces: Pod Security for those that have none. They precede the grant.
+ * @throws ConfigError if the user could leave the namespaces even so
+ */
+export async function planSafety(client: ApiClient, grant: Grant, notify: (text: string) => void): Promise<readonly Step[]> {
+  const { name, role } = grant;
+  const namespaces = [...new Set(grant.namespaces)];
+  if (namespaces.length === 0) return [];
 
-  const api = client.resource(resourceTypes.namespaces);
-  const isLegacy = (await api.get('kube-system')).metadata.annotations?.[trustedNamespacesAnnotation] === 'true';
-  if (isLegacy && powers.runsPods)
-    warnings.push(
-      `${name} can take the addresses and hostnames of other namespaces, because this upgraded cluster trusts their users. "flotilla why" shows how to opt in`,
+  const powers = await powersOf(client, role);
+  const escapes: string[] = [];
+  if (powers.liftsLimits)
+    escapes.push(`The role ${role} can remove its namespace's Pod Security, or grant itself more. Choose a role such as admin.`);
+  for (const namespace of namespaces) escapes.push(...(await escapesFrom(client, namespace, grant, powers)));
+  if (escapes.length > 0)
+    throw new ConfigError(
+      `${name} could become the cluster's administrator, so nothing was changed:\n  ${escapes.join('\n  ')}\nIf you trust ${name} with the whole cluster, pass --all-namespaces in place of --namespace`,
     );
 
-  for (const namespace of new Set(namespaces)) {
-    const administrator = `${name} can become the cluster's administrator`;
-    if (systemNamespaces.includes(namespace)) {
-      warnings.push(`${administrator}, through the credentials in namespace ${namespace}. Choose another namespace`);
-      continue;
-    }
+  const steps: Step[] = [];
+  for (const namespace of powers.runsPods ? namespaces : []) {
+    const hasLevel = (await levelOf(client, namespace)) !== undefined || (await rejectsHostAccess(client, namespace));
+    if (hasLevel) continue;
 
-    const accounts = await accountsBoundElsewhere(client, namespace, namespaces);
-    if (accounts.length > 0)
-      warnings.push(
-        `${name} can act as these ServiceAccounts of namespace ${namespace}, which have roles outside it: ${accounts.join(', ')}. Move them, or choose another namespace`,
-      );
-
-    if (!powers.runsPods) continue;
-    const level = (await api.get(namespace)).metadata.labels?.[enforceLabel];
-    const privileged = await privilegedWorkloads(client, namespace);
-    if (privileged.length > 0) {
-      warnings.push(
-        `${administrator}, through the access to nodes that ${privileged.slice(0, 5).join(', ')} in namespace ${namespace} has. Move that workload, and run this command again`,
-      );
-      continue;
-    }
-
-    const blocksHostAccess = level === undefined ? await rejectsHostAccess(client, namespace) : level !== 'privileged';
-    if (blocksHostAccess) continue;
-
-    if (level !== undefined || isLegacy)
-      warnings.push(
-        `${administrator}, with a pod that mounts a control plane's files. To prevent that, run: kubectl label --overwrite namespace ${namespace} ${enforceLabel}=baseline`,
-      );
-    else
-      steps.push({
-        title: `Enforce the Pod Security level baseline in ${namespace}`,
-        async run() {
-          await api.patch(namespace, { metadata: { labels: { [enforceLabel]: 'baseline' } } });
-          notify(
-            `Namespace ${namespace} now enforces the Pod Security level baseline, so that its pods have no access to their nodes`,
-          );
-        },
-      });
+    steps.push({
+      title: `Enforce the Pod Security level baseline in ${namespace}`,
+      async run() {
+        await client
+          .resource(resourceTypes.namespaces)
+          .patch(namespace, { metadata: { labels: { [enforceLabel]: 'baseline' } } });
+        notify(
+          `Namespace ${namespace} now enforces the Pod Security level baseline, so that its pods have no access to their nodes`,
+        );
+      },
+    });
   }
-  return { steps, warnings };
+  return steps;
+}
+
+/** The ways out of a namespace that the level baseline would leave open, each with its fix. */
+async function escapesFrom(client: ApiClient, namespace: string, grant: Grant, powers: Powers): Promise<readonly string[]> {
+  if (systemNamespaces.includes(namespace) && (powers.getsTokens || powers.writes))
+    return [`Namespace ${namespace} has the cluster's own credentials and settings. Choose another namespace.`];
+  if (!powers.getsTokens) return [];
+
+  const escapes: string[] = [];
+  const accounts = await unconfinedAccounts(client, namespace, grant.namespaces);
+  if (accounts.length > 0)
+    escapes.push(
+      `The user can act as the ServiceAccounts of namespace ${namespace}, and these have roles that reach outside it: ${accounts.join(', ')}. Move them, or choose another namespace.`,
+    );
+  if (!powers.runsPods) return escapes;
+
+  const privileged = await privilegedWorkloads(client, namespace);
+  if (privileged.length > 0)
+    escapes.push(
+      `In namespace ${namespace}, ${privileged.slice(0, 5).join(', ')} has access to nodes. Move that workload to another namespace.`,
+    );
+  else if ((await levelOf(client, namespace)) === 'privileged')
+    escapes.push(
+      `A pod in namespace ${namespace} can mount a control plane's files. To prevent that, run: kubectl label --overwrite namespace ${namespace} ${enforceLabel}=baseline`,
+    );
+  return escapes;
+}
+
+async function levelOf(client: ApiClient, namespace: string): Promise<string | undefined> {
+  return (await client.resource(resourceTypes.namespaces).get(namespace)).metadata.labels?.[enforceLabel];
 }
 
 /** Whether the cluster's default level applies. A label would replace it, and it may be stricter. */
@@ -118,16 +126,36 @@ async function privilegedWorkloads(client: ApiClient, namespace: string): Promis
   return found;
 }
 
-async function accountsBoundElsewhere(
-  client: ApiClient,
-  namespace: string,
-  granted: readonly string[],
-): Promise<readonly string[]> {
+/** A namespace's ServiceAccounts that have a role outside the granted namespaces, or one that lifts the limits of those. */
+async function unconfinedAccounts(client: ApiClient, namespace: string, granted: readonly string[]): Promise<readonly string[]> {
   const everywhere = await client.resource(resourceTypes.clusterRoleBindings).list();
   const local = await client.resource(resourceTypes.roleBindings).list();
-  const accounts = [...everywhere.items, ...local.items]
-    .filter(({ metadata }) => !granted.includes(metadata.namespace ?? ''))
-    .flatMap(({ subjects = [] }) => subjects)
-    .filter((subject) => subject.kind === 'ServiceAccount' && subject.namespace === namespace);
-  return [...new Set(accounts.map(({ name }) => name))];
+
+  const found = new Set<string>();
+  for (const { metadata, roleRef, subjects = [] } of [...everywhere.items, ...local.items]) {
+    const accounts = subjects.flatMap((subject) => accountIn(namespace, { namespace: metadata.namespace, ...subject }) ?? []);
+    if (accounts.length === 0) continue;
+
+    const isOutside = !granted.includes(metadata.namespace ?? '');
+    const roleNamespace = roleRef.kind === 'Role' ? metadata.namespace : undefined;
+    if (isOutside || (await powersOf(client, roleRef.name, roleNamespace)).liftsLimits)
+      for (const account of accounts) found.add(account);
+  }
+  return [...found];
+}
+
+interface Subject {
+  readonly kind: string;
+  readonly name: string;
+  readonly namespace: string | undefined;
+}
+
+/** A binding can also name ServiceAccounts by their user name, or by their namespace's group. */
+function accountIn(namespace: string, subject: Subject): string | undefined {
+  const { kind, name } = subject;
+  const userPrefix = `system:serviceaccount:${namespace}:`;
+  if (kind === 'ServiceAccount' && subject.namespace === namespace) return name;
+  if (kind === 'User' && name.startsWith(userPrefix)) return name.slice(userPrefix.length);
+  if (kind === 'Group' && name === `system:serviceaccounts:${namespace}`) return `the group ${name}`;
+  return undefined;
 }

@@ -1,4 +1,4 @@
-import { ignoreNotFound, type Persisted, resourceTypes, trustedNamespacesAnnotation } from '@flotilla/api';
+import { ignoreNotFound, type Persisted, resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { enforceLabel, systemNamespaces } from './namespace-safety.js';
 import { type Powers, powersOf } from './role-powers.js';
@@ -35,8 +35,6 @@ async function inNamespace(client: ApiClient, namespace: string, powers: Powers)
     const api = client.resource(resourceTypes.namespaces);
     const level = (await api.get(namespace).catch(ignoreNotFound))?.metadata.labels?.[enforceLabel] ?? 'privileged';
     if (level === 'privileged') lines.push(`No Pod Security label kept their pods from taking over a node. ${administrator}`);
-    if ((await api.get('kube-system')).metadata.annotations?.[trustedNamespacesAnnotation] === 'true')
-      lines.push("Services that take other namespaces' addresses. List them:", '  flotilla why');
     lines.push(
       'Workloads, which can send out new tokens and Secrets. First delete those that you do not know:',
       `${kubectl} get all`,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { resourceTypes, trustedNamespacesAnnotation } from '@flotilla/api';
+import { resourceTypes } from '@flotilla/api';
 import { FakeCluster } from '@flotilla/client/testing';
 import { applyObject } from '@flotilla/cluster';
 import { enforceLabel, planSafety } from './namespace-safety.js';
@@ -24,24 +24,32 @@ async function start(t: TestContext) {
   await role('view', 'get', ['pods']);
   await role('edit', 'create', ['pods']);
   await role('admin', 'create', ['pods', 'rolebindings']);
-  /** Runs the steps, and returns the warnings and the resulting level of the namespace team. */
-  const create = async (role = 'edit', namespace = 'team') => {
-    const { steps, warnings } = await planSafety(client, { name: 'ann', role, namespaces: [namespace] }, () => {});
-    for (const step of steps) await step.run();
-    return {
-      level: (await client.resource(resourceTypes.namespaces).get('team')).metadata.labels?.[enforceLabel],
-      warnings: warnings.join('\n'),
-    };
+  await role('owner', '*', ['*']);
+  await role('configure', 'patch', ['configmaps']);
+  /** Runs the steps, and returns the resulting level of the namespace team. */
+  const create = async (role = 'edit', ...namespaces: string[]) => {
+    const grant = { name: 'ann', role, namespaces: namespaces.length > 0 ? namespaces : ['team'] };
+    for (const step of await planSafety(client, grant, () => {})) await step.run();
+    return (await client.resource(resourceTypes.namespaces).get('team')).metadata.labels?.[enforceLabel];
   };
-  return { api, client, apply, label, create };
+  const bind = (namespace: string | undefined, name: string, subject: object) =>
+    apply(
+      `${rbac}/v1`,
+      namespace === undefined ? 'ClusterRoleBinding' : 'RoleBinding',
+      { name, namespace },
+      { roleRef: { apiGroup: rbac, kind: 'ClusterRole', name }, subjects: [subject] },
+    );
+  return { api, client, apply, label, create, bind };
 }
+
+const deployer = { kind: 'ServiceAccount', name: 'deployer', namespace: 'team' };
 
 test('a role that runs pods gets Pod Security in a namespace that has none', async (t) => {
   const { create, label } = await start(t);
-  assert.deepEqual(await create('view'), { level: undefined, warnings: '' });
-  assert.deepEqual(await create(), { level: 'baseline', warnings: '' });
+  assert.equal(await create('view'), undefined);
+  assert.equal(await create(), 'baseline');
   await label('restricted');
-  assert.deepEqual(await create(), { level: 'restricted', warnings: '' });
+  assert.equal(await create(), 'restricted');
 });
 
 test("the cluster's default level is not replaced", async (t) => {
@@ -50,50 +58,46 @@ test("the cluster's default level is not replaced", async (t) => {
     request.includes('dryRun')
       ? { code: 403, reason: 'Forbidden', message: 'violates PodSecurity "restricted:latest"' }
       : undefined;
-  assert.deepEqual(await create(), { level: undefined, warnings: '' });
+  assert.equal(await create(), undefined);
 });
 
-test('a warning says when the user can become administrator', async (t) => {
+test('a user who could become an administrator is refused', async (t) => {
   const { create, label } = await start(t);
+  await assert.rejects(create('owner'), /ann could become the cluster's administrator.*role owner can remove.*--all-namespaces/s);
+  for (const role of ['edit', 'configure']) await assert.rejects(create(role, 'kube-system'), /the cluster's own credentials/);
   await label('privileged');
-  assert.match((await create()).warnings, /^ann can become the cluster's administrator.*enforce=baseline$/);
-  assert.match(
-    (await create('edit', 'kube-system')).warnings,
-    /^ann can become the cluster's administrator, through the credentials/,
-  );
+  await assert.rejects(create(), /kubectl label --overwrite namespace team \S+enforce=baseline/);
 });
 
-test('a namespace whose workload needs its node gets a warning instead of the label', async (t) => {
+test('a namespace whose workload needs its node is refused, except for a viewer', async (t) => {
   const { apply, create } = await start(t);
-  await apply(
-    'v1',
-    'Pod',
-    { name: 'agent', namespace: 'team' },
-    { spec: { hostNetwork: true, containers: [{ name: 'c', image: 'x' }] } },
-  );
-  const { level, warnings } = await create();
-  assert.equal(level, undefined);
-  assert.match(warnings, /administrator, through the access to nodes that Pod agent in namespace team has/);
+  const spec = { hostNetwork: true, containers: [{ name: 'c', image: 'x' }] };
+  await apply('v1', 'Pod', { name: 'agent', namespace: 'team' }, { spec });
+  await assert.rejects(create(), /In namespace team, Pod agent has access to nodes/);
+  assert.equal(await create('view', 'team', 'kube-system'), undefined);
 });
 
-test('an upgraded cluster gets warnings instead of the label', async (t) => {
-  const { apply, create } = await start(t);
-  await apply('v1', 'Namespace', { name: 'kube-system', annotations: { [trustedNamespacesAnnotation]: 'true' } });
-  const { level, warnings } = await create();
-  assert.equal(level, undefined);
-  assert.match(warnings, /^ann can take the addresses.*\nann can become the cluster's administrator/);
+test('a namespace whose ServiceAccount has a role that reaches outside it is refused', async (t) => {
+  const { create, bind } = await start(t);
+  for (const subject of [
+    deployer,
+    { kind: 'User', name: 'system:serviceaccount:team:deployer' },
+    { kind: 'Group', name: 'system:serviceaccounts:team' },
+  ]) {
+    await bind(undefined, 'admin', subject);
+    await assert.rejects(create(), /reach outside it: (deployer|the group system:serviceaccounts:team)\./);
+  }
+
+  await bind(undefined, 'admin', { kind: 'Group', name: 'staff' });
+  await bind('team', 'owner', { kind: 'ServiceAccount', name: 'operator' });
+  await assert.rejects(create(), /reach outside it: operator\./);
 });
 
-test('a warning names the ServiceAccounts with roles outside the namespace', async (t) => {
-  const { apply, create } = await start(t);
-  const subjects = [{ kind: 'ServiceAccount', name: 'deployer', namespace: 'team' }];
-  await apply(
-    `${rbac}/v1`,
-    'ClusterRoleBinding',
-    { name: 'ci' },
-    { roleRef: { apiGroup: rbac, kind: 'ClusterRole', name: 'admin' }, subjects },
-  );
-  assert.match((await create()).warnings, /roles outside it: deployer\./);
+test("an application's roles in the user's own namespaces are no obstacle", async (t) => {
+  const { apply, create, bind } = await start(t);
+  await apply('v1', 'Namespace', { name: 'staging' });
+  for (const namespace of ['team', 'staging']) await bind(namespace, 'admin', deployer);
+  assert.equal(await create('admin', 'team', 'staging'), 'baseline');
 });
 
 test('a revocation names the access that the role let its user create', async (t) => {

@@ -8,6 +8,7 @@ import {
   podSecurityPolicyOf,
   podSecurityViolations,
   type RoleBinding,
+  usersNamespace,
 } from '@flotilla/api';
 import type { Migration, MigrationContext } from './migration.js';
 import { type StoredObjects, withLabel } from './stored-objects.js';
@@ -15,8 +16,6 @@ import { type StoredObjects, withLabel } from './stored-objects.js';
 type Subject = NonNullable<RoleBinding['subjects']>[number];
 
 const enforceLabel = 'pod-security.kubernetes.io/enforce';
-/** Holds the ServiceAccounts of `flotilla user create`. */
-const usersNamespace = 'flotilla-users';
 
 /**
  * `flotilla user create` gives a user's namespace the level baseline, except in a cluster that trusted its namespaces.

@@ -17,3 +17,6 @@ export const alertAnnotations = {
   webhookError: 'alerts.flotilla.local/webhook-error',
   heartbeatError: 'alerts.flotilla.local/heartbeat-error',
 } as const;
+
+/** A restore sets this on the Secret with the URLs. While it is set, the heartbeat URL is not called. */
+export const unconfirmedHeartbeatAnnotation = 'alerts.flotilla.local/heartbeat-unconfirmed';

@@ -35,6 +35,8 @@ export const backupAnnotations = {
   partial: 'backup.flotilla.local/partial',
   /** Why the last backup paused pods for long, one reason per line. */
   longPause: 'backup.flotilla.local/long-pause',
+  /** The short IDs, separated by spaces, of the repository's branches that have diverged from this cluster's history. */
+  otherBranches: 'backup.flotilla.local/other-branches',
   lastError: 'backup.flotilla.local/last-error',
   /** The host that is creating a backup now. */
   runningOn: 'backup.flotilla.local/running-on',

@@ -19,7 +19,7 @@ export interface SavedEntry {
   readonly base64: string;
 }
 
-export type RegistryReader = Pick<Registry, 'entries' | 'decode'>;
+export type RegistryReader = Pick<Registry, 'entries' | 'decode' | 'readRecord'>;
 
 /** Reads and writes API objects directly in the store, bypassing the API server. */
 export class Registry {
@@ -36,6 +36,17 @@ export class Registry {
 
   fullKey(key: string): Buffer {
     return Buffer.from(this.#prefix + key);
+  }
+
+  /** The key of a record about this cluster that is outside the API server's prefix, so that neither the API nor a backup has it. */
+  recordKey(name: string): Buffer {
+    return Buffer.from(name + this.#prefix);
+  }
+
+  /** @param serializable reads from one member, which needs no quorum */
+  async readRecord(name: string, serializable = false): Promise<string | undefined> {
+    const [current] = (await this.store.range({ key: this.recordKey(name), serializable })).kvs;
+    return current && Buffer.from(current.value).toString();
   }
 
   async status(): Promise<{ readonly revision: number; readonly count: number }> {

@@ -13,6 +13,14 @@ export function stoppedRegistry(state: StateDir, registry: Registry): RegistryRe
   const root = registry.fullKey('').toString();
   return {
     decode: (entry) => registry.decode(entry),
+    async readRecord(name) {
+      const wanted = registry.recordKey(name).toString();
+      for await (const line of dump(wanted, dataDirs)) {
+        const { key, base64 } = JSON.parse(line);
+        if (key === wanted) return Buffer.from(base64, 'base64').toString();
+      }
+      return undefined;
+    },
     async *entries(prefix) {
       for await (const line of dump(root + prefix, dataDirs)) {
         const { key, base64, modRevision } = JSON.parse(line);

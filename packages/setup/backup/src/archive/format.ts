@@ -30,11 +30,25 @@ interface SavedNode {
   readonly taints: readonly string[];
 }
 
+/** The backups that one cluster creates. A restore starts a new branch of the history. */
+export interface Branch {
+  /** restic's hostname for these backups. The first branch has the manifest's `clusterId`. */
+  readonly id: string;
+  /** The branches from which the cluster descends, oldest first, each with the time of the backup that was restored. */
+  readonly ancestors: readonly { readonly id: string; readonly until: string }[];
+}
+
+export function branchOf({ clusterId, branch }: Pick<Manifest, 'clusterId' | 'branch'>): Branch {
+  return branch ?? { id: clusterId, ancestors: [] };
+}
+
 export interface Manifest {
   readonly version: number;
   readonly createdAt: string;
   /** The UID of the Namespace `kube-system`. */
   readonly clusterId: string;
+  /** Absent if the cluster has never been restored, and before release 0.10. */
+  readonly branch?: Branch;
   readonly serviceCidr: string;
   readonly encryptedAtRest: boolean;
   readonly namespaces: readonly string[];

@@ -17,7 +17,7 @@ export interface Output {
 
 export interface Destination {
   /** Stores what `write` produces, and keeps it only if `write` succeeds. */
-  save<T extends BackupOutline>(write: (output: Output) => Promise<T>, clusterId: string, signal?: AbortSignal): Promise<T>;
+  save<T extends BackupOutline>(write: (output: Output) => Promise<T>, branchId: string, signal?: AbortSignal): Promise<T>;
 }
 
 const unencrypted: Encryption = (sink, write) => write(sink);

@@ -66,7 +66,7 @@ testEachRestic(
     assert.deepEqual((await repository.outline('latest')).notes, [{ kind: 'error', message: 'a hook failed' }]);
     assert.match(reports.join('\n'), /the latest backup is partial; the last complete one is/);
     await assert.rejects(
-      text(repository.read('latest', true)),
+      text(repository.read('latest', { isForRestore: true })),
       /is partial; the last complete one is .*Name the ID.*a hook failed/s,
     );
     await repository.save(writing('foreign'), 'other');

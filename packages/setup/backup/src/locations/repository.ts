@@ -4,10 +4,11 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { type Clock, ConfigError, errorMessage } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
-import { type BackupOutline, errorsOf, isPartial } from '../archive/format.js';
+import { type BackupOutline, type Branch, branchOf, errorsOf, isPartial } from '../archive/format.js';
 import { readOutline } from '../archive/read-archive.js';
 import { clockSkewMs, readLockWaitMs, resticStallMs } from '../limits.js';
 import type { Reporter } from '../reporter.js';
+import { areRelated, branchText, headsOf, historyOf, type StoredBranch } from './branches.js';
 import type { Destination, Output } from './files.js';
 import { NoRepositoryError } from './presence.js';
 import { directoryOf, type RepositorySettings } from './repository-settings.js';
@@ -26,6 +27,15 @@ import {
 } from './snapshots.js';
 
 const fileNames = { archive: 'flotilla-backup.tar', result: 'flotilla-result.json' } as const;
+
+interface ReadOptions {
+  /** Rejects a `latest` that is partial, so that the user chooses between lacking data and older data. */
+  readonly isForRestore?: boolean;
+  /** Finds the branch of the running cluster, whose newest backup is `latest`. Called only if the repository has several. */
+  readonly runningBranch?: () => Promise<Branch | undefined>;
+}
+
+const chooseIdAdvice = 'choose an ID from "flotilla backup list"';
 
 /** A restic repository, which provides encryption, deduplication and S3. Requires restic 0.14. */
 export class Repository implements Destination {
@@ -64,18 +74,14 @@ export class Repository implements Destination {
   }
 
   /** Waits for as long as another process has the repository's exclusive lock. A failed attempt's data is deleted. */
-  async save<T extends BackupOutline>(
-    write: (output: Output) => Promise<T>,
-    clusterId: string,
-    signal?: AbortSignal,
-  ): Promise<T> {
+  async save<T extends BackupOutline>(write: (output: Output) => Promise<T>, branchId: string, signal?: AbortSignal): Promise<T> {
     // A backup that was killed or cut off leaves a lock or an unfinished snapshot.
     const hasLocks = (await this.#restic.lockIds(signal)).length > 0;
-    if (hasLocks || this.#leftovers(await this.#restic.listing(signal), clusterId).length > 0)
-      await this.cleanUp(clusterId, signal);
+    if (hasLocks || this.#leftovers(await this.#restic.listing(signal), branchId).length > 0)
+      await this.cleanUp(branchId, signal);
 
-    const caller = { clusterId, signal };
-    const common = ['backup', '--stdin', `--host=${clusterId}`, `--tag=${tags.runPrefix}${randomUUID()}`];
+    const caller = { branchId, signal };
+    const common = ['backup', '--stdin', `--host=${branchId}`, `--tag=${tags.runPrefix}${randomUUID()}`];
     const restic = await this.#restic.whenUnlocked(async () => {
       const attempt = this.#restic.start(
         [...common, '--json', `--stdin-filename=${fileNames.archive}`, `--tag=${tags.archive}`],
@@ -104,16 +110,16 @@ export class Repository implements Destination {
       return contents;
     } catch (error) {
       await restic.stop();
-      await this.cleanUp(clusterId);
+      await this.cleanUp(branchId);
       throw error;
     }
   }
 
   /** Deletes what a cluster's failed backups have uploaded, unless the repository is in use. A failure only warns. */
-  async cleanUp(clusterId: string, signal?: AbortSignal): Promise<void> {
+  async cleanUp(branchId: string, signal?: AbortSignal): Promise<void> {
     await this.#reporting('Deleting the data of an unfinished backup', async () => {
-      const leftovers = this.#leftovers(await this.#restic.listing(signal), clusterId);
-      await this.#restic.removeStaleLocks({ clusterId, signal });
+      const leftovers = this.#leftovers(await this.#restic.listing(signal), branchId);
+      await this.#restic.removeStaleLocks({ branchId, signal });
       await this.#prune(leftovers, signal);
     }).catch((error: unknown) => {
       signal?.throwIfAborted();
@@ -123,20 +129,20 @@ export class Repository implements Destination {
   }
 
   /**
-   * Deletes a cluster's expired and unfinished backups.
+   * Deletes a branch's expired and unfinished backups.
    * @param keep how many backups stay, or what the repository's schedules promise
    * @param keepsWaiting is called while the repository is in use
    * @throws LockedError once `keepsWaiting` returns false
    */
   async retain(
-    clusterId: string,
+    branchId: string,
     keep: number | readonly Retention[],
     keepsWaiting: () => boolean | Promise<boolean>,
   ): Promise<void> {
     const attempt = async () => {
       const listing = await this.#restic.listing();
       // Backups that are dated in the future stay, and do not displace the one that was just created.
-      const own = backupsIn(listing.snapshots).filter((backup) => backup.hostname === clusterId && !this.#isFuture(backup));
+      const own = backupsIn(listing.snapshots).filter((backup) => backup.hostname === branchId && !this.#isFuture(backup));
       const expired = await expiredBackups(
         own,
         keep,
@@ -144,9 +150,9 @@ export class Repository implements Destination {
         ({ id }, error) =>
           this.#reporter.warn(`backup ${id.slice(0, 8)} is kept, because it cannot be read: ${errorMessage(error)}`),
       );
-      await this.#prune([...expired.flatMap(snapshotIdsOf), ...this.#leftovers(listing, clusterId)]);
+      await this.#prune([...expired.flatMap(snapshotIdsOf), ...this.#leftovers(listing, branchId)]);
     };
-    await this.#restic.whenUnlocked(attempt, { clusterId }, keepsWaiting);
+    await this.#restic.whenUnlocked(attempt, { branchId }, keepsWaiting);
   }
 
   /** The finished backups, oldest first. */
@@ -154,14 +160,34 @@ export class Repository implements Destination {
     return backupsIn(await this.#readableSnapshots());
   }
 
+  /** The finished backups by the cluster that created them. Each branch costs a call of restic. */
+  async branches(backups?: readonly StoredBackup[]): Promise<readonly StoredBranch[]> {
+    const all = backups ?? (await this.list());
+    const branches: StoredBranch[] = [];
+    for (const id of new Set(all.map(({ hostname }) => hostname))) {
+      const own = all.filter(({ hostname }) => hostname === id);
+      branches.push({ id, ancestors: await this.#ancestorsOf(own), backups: own });
+    }
+    return branches;
+  }
+
+  /** Deletes a branch's backups, and what its interrupted ones have left. Waits while the repository is in use. */
+  async deleteBranch({ id, backups }: StoredBranch): Promise<void> {
+    const attempt = async () => {
+      const listing = await this.#restic.listing();
+      const remaining = backups.flatMap(snapshotIdsOf).filter((wanted) => listing.snapshots.some((found) => found.id === wanted));
+      await this.#prune([...remaining, ...this.#leftovers(listing, id)]);
+    };
+    await this.#reporting('Deleting the backups', () => this.#restic.whenUnlocked(attempt, {}));
+  }
+
   /**
    * Streams a backup from the repository. A shared lock keeps `prune` from deleting or repacking its data meanwhile.
    * A repository that is read-only, full or stays locked is read without one.
    * @param name `latest`, or a prefix of a snapshot ID
-   * @param isForRestore rejects a `latest` that is partial, so that the user chooses between lacking data and older data
    */
-  async *read(name: string, isForRestore = false): AsyncGenerator<Buffer> {
-    const { id } = await this.#find(name, isForRestore);
+  async *read(name: string, options: ReadOptions = {}): AsyncGenerator<Buffer> {
+    const { id } = await this.#find(name, options);
     const endMs = this.#clock.monotonicMs() + readLockWaitMs;
     const open = async (isLocked: boolean) => {
       const chunks = this.#dump(id, fileNames.archive, isLocked);
@@ -188,8 +214,8 @@ export class Repository implements Destination {
   }
 
   /** Reads what a backup contains, without downloading it. */
-  async outline(name: string): Promise<BackupOutline> {
-    return this.#outlineOf(await this.#find(name));
+  async outline(name: string, options: ReadOptions = {}): Promise<BackupOutline> {
+    return this.#outlineOf(await this.#find(name, options));
   }
 
   #isFuture({ time }: Snapshot): boolean {
@@ -201,31 +227,62 @@ export class Repository implements Destination {
     return JSON.parse(await text(this.#dump(resultId, fileNames.result)));
   }
 
-  async #find(name: string, isForRestore = false): Promise<Pick<StoredBackup, 'id' | 'resultId'>> {
+  /** Every backup of a branch has the same ancestors, so one that cannot be read is skipped. */
+  async #ancestorsOf(backups: readonly StoredBackup[]): Promise<Branch['ancestors']> {
+    for (const backup of backups.filter(({ resultId }) => resultId !== undefined).toReversed()) {
+      try {
+        return branchOf((await this.#outlineOf(backup)).manifest).ancestors;
+      } catch (error) {
+        this.#reporter.warn(`cannot read backup ${backup.id.slice(0, 8)}: ${errorMessage(error)}`);
+      }
+    }
+    return [];
+  }
+
+  async #find(name: string, options: ReadOptions): Promise<Pick<StoredBackup, 'id' | 'resultId'>> {
     const snapshots = await this.#readableSnapshots();
     const backups = backupsIn(snapshots);
+    if (name === 'latest') return this.#latest(backups, options);
+
     // An ID may also name an unlisted archive, which the reader rejects unless it is whole.
-    const matching =
-      name === 'latest' ? backups : snapshots.filter((candidate) => isArchive(candidate) && candidate.id.startsWith(name));
-    const snapshot = matching.at(-1);
+    const [snapshot, ...others] = snapshots.filter((candidate) => isArchive(candidate) && candidate.id.startsWith(name));
+    if (snapshot === undefined) throw new ConfigError(`the repository has no backup "${name}"; ${chooseIdAdvice}`);
+    if (others.length > 0) throw new ConfigError(`"${name}" matches several backups; ${chooseIdAdvice}`);
+    return backups.find(({ id }) => id === snapshot.id) ?? snapshot;
+  }
 
-    const advice = 'choose an ID from "flotilla backup list"';
-    if (snapshot === undefined) throw new ConfigError(`the repository has no backup "${name}"; ${advice}`);
-    const distinct = new Set(matching.map(({ id, hostname }) => (name === 'latest' ? hostname : id)));
-    if (distinct.size > 1) throw new ConfigError(`"${name}" matches several backups or clusters; ${advice}`);
+  async #latest(backups: readonly StoredBackup[], { isForRestore = false, runningBranch }: ReadOptions): Promise<StoredBackup> {
+    const hasSeveralBranches = new Set(backups.map(({ hostname }) => hostname)).size > 1;
+    const history = hasSeveralBranches ? await this.#chooseHistory(backups, await runningBranch?.()) : backups;
+    const latest = history.at(-1);
+    if (latest === undefined) throw new ConfigError(`the repository has no backup "latest"; ${chooseIdAdvice}`);
 
-    const backup = backups.find(({ id }) => id === snapshot.id);
-    if (name === 'latest') {
-      if (backup?.isPartial) await this.#reportPartialLatest(backup, backups, isForRestore);
-      if (this.#isFuture(snapshot))
-        this.#reporter.warn(`the latest backup is dated in the future, ${snapshot.time}, so another may be newer; ${advice}`);
-    }
-    return backup ?? snapshot;
+    if (latest.isPartial) await this.#reportPartialLatest(latest, history, isForRestore);
+    if (this.#isFuture(latest))
+      this.#reporter.warn(`the latest backup is dated in the future, ${latest.time}, so another may be newer; ${chooseIdAdvice}`);
+    return latest;
+  }
+
+  /** @throws ConfigError unless the running cluster has backups here, or all backups form one history */
+  async #chooseHistory(backups: readonly StoredBackup[], running: Branch | undefined): Promise<readonly StoredBackup[]> {
+    const own = running === undefined ? [] : historyOf(running, backups);
+    if (own.length > 0) return own;
+
+    const heads = headsOf(await this.branches(backups));
+    const [head, ...others] = heads;
+    if (head !== undefined && others.length === 0) return historyOf(head, backups);
+
+    const lines = heads.map((branch) => `\n  ${branchText(branch)}`).join('');
+    if (head !== undefined && others.every((other) => areRelated(other, head)))
+      throw new ConfigError(
+        `"latest" is ambiguous, because a restore has branched the history:${lines}\nName a backup's ID. To delete a branch, such as that of a rehearsal, run "flotilla backup delete-branch BRANCH --repository ${this.#settings['RESTIC_REPOSITORY']}"`,
+      );
+    throw new ConfigError(`"latest" matches several backups or clusters; ${chooseIdAdvice}:${lines}`);
   }
 
   /** @throws ConfigError for a restore; any other reader gets a warning */
-  async #reportPartialLatest(latest: StoredBackup, backups: readonly StoredBackup[], isForRestore: boolean): Promise<void> {
-    const complete = backups.findLast((backup) => !backup.isPartial && backup.hostname === latest.hostname);
+  async #reportPartialLatest(latest: StoredBackup, history: readonly StoredBackup[], isForRestore: boolean): Promise<void> {
+    const complete = history.findLast((backup) => !backup.isPartial);
     const other = complete ? `the last complete one is ${complete.id.slice(0, 8)} of ${complete.time}` : 'none is complete';
     const text = `the latest backup is partial; ${other}`;
     if (!isForRestore) {
@@ -258,8 +315,8 @@ export class Repository implements Destination {
     return snapshots;
   }
 
-  #leftovers({ snapshots, isWhole }: Listing, clusterId: string): readonly string[] {
-    return isWhole ? leftoversIn(snapshots, clusterId, this.#clock.wallMs()) : [];
+  #leftovers({ snapshots, isWhole }: Listing, branchId: string): readonly string[] {
+    return isWhole ? leftoversIn(snapshots, branchId, this.#clock.wallMs()) : [];
   }
 
   /** Deletes these snapshots, and all data that no snapshot uses. */

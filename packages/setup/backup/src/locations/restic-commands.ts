@@ -19,7 +19,7 @@ export interface Listing {
 
 interface Caller {
   /** Absent for a command that only reads. */
-  readonly clusterId?: string;
+  readonly branchId?: string;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -100,8 +100,8 @@ export class ResticCommands {
    * restic takes a lock for stale if it has this host's name and its process does not run here. A machine of another
    * cluster may have the same name, and without its lock, `prune` would delete the data that it is uploading.
    */
-  async removeStaleLocks({ clusterId, signal }: Caller): Promise<void> {
-    const isShared = (await this.listing(signal)).snapshots.some((snapshot) => snapshot.hostname !== clusterId);
+  async removeStaleLocks({ branchId, signal }: Caller): Promise<void> {
+    const isShared = (await this.listing(signal)).snapshots.some((snapshot) => snapshot.hostname !== branchId);
     if (isShared && (await this.#mayHaveLiveLockOfThisName(signal))) return;
     await this.run(['unlock'], { signal });
   }

@@ -6,7 +6,7 @@ import { orphanedResultMs, startJitter } from '../limits.js';
 export interface Snapshot {
   readonly id: string;
   readonly time: string;
-  /** restic's hostname field, in which Flotilla stores the cluster's ID. */
+  /** restic's hostname field, in which Flotilla stores the branch's ID. */
   readonly hostname: string;
   readonly tags?: readonly string[];
 }
@@ -57,8 +57,8 @@ export function snapshotIdsOf({ id, resultId }: StoredBackup): readonly string[]
 }
 
 /** The IDs of the snapshots that a cluster's interrupted backups left. */
-export function leftoversIn(snapshots: readonly Snapshot[], clusterId: string, nowMs: number): readonly string[] {
-  const backups = backupsIn(snapshots).filter(({ hostname }) => hostname === clusterId);
+export function leftoversIn(snapshots: readonly Snapshot[], branchId: string, nowMs: number): readonly string[] {
+  const backups = backupsIn(snapshots).filter(({ hostname }) => hostname === branchId);
   const used = new Set(backups.flatMap(snapshotIdsOf));
   const isLeftover = (snapshot: Snapshot) => {
     const timeMs = Date.parse(snapshot.time);
@@ -70,7 +70,7 @@ export function leftoversIn(snapshots: readonly Snapshot[], clusterId: string, n
     return hasTag(snapshot, tags.archive);
   };
   return snapshots
-    .filter((snapshot) => snapshot.hostname === clusterId && !used.has(snapshot.id) && isLeftover(snapshot))
+    .filter((snapshot) => snapshot.hostname === branchId && !used.has(snapshot.id) && isLeftover(snapshot))
     .map(({ id }) => id);
 }
 

@@ -132,16 +132,12 @@ for (const [unreadable, subjects] of [
     assert.deepEqual((await restore(t, { unreadable })).access, { hasUser: false, tokens: 0, subjects });
   });
 
-for (const [when, options] of [
-  ['on request', { restoresAccess: true }],
-  ['in another cluster', { clusterUid: 'other' }],
-] as const)
-  test(`a snapshot's access comes back ${when}, and is named`, async (t) => {
-    const { report, access } = await restore(t, options);
-    assert.deepEqual(access, { hasUser: true, tokens: 1, subjects: ['app', 'bob', 'eve'] });
-    assert.match(report, /^Brought back the user ann$/m);
-    assert.doesNotMatch(report, /--restore-access/);
-  });
+test("a snapshot's access comes back on request, and is named", async (t) => {
+  const { report, access } = await restore(t, { restoresAccess: true });
+  assert.deepEqual(access, { hasUser: true, tokens: 1, subjects: ['app', 'bob', 'eve'] });
+  assert.match(report, /^Brought back the user ann$/m);
+  assert.doesNotMatch(report, /--restore-access/);
+});
 
 type Entries = Readonly<Record<string, object>>;
 

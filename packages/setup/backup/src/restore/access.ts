@@ -1,9 +1,6 @@
-import type { KubernetesObject, Persisted, RoleBinding } from '@flotilla/api';
+import { type KubernetesObject, type Persisted, type RoleBinding, usersNamespace } from '@flotilla/api';
 
 export type Subject = NonNullable<RoleBinding['subjects']>[number];
-
-/** The ServiceAccounts of `flotilla user` are in this namespace. */
-export const usersNamespace = 'flotilla-users';
 
 export function subjectsOf(object: KubernetesObject): readonly Subject[] {
   // The cast is safe, because both kinds of binding have the same subjects.
@@ -48,7 +45,14 @@ export function withdrawnAccess<T extends Item>(
 
 /** Whether a store key is that of a user or a join token. */
 export function isCredential(key: string): boolean {
-  if (key.startsWith('secrets/kube-system/bootstrap-token-')) return true;
+  return isJoinToken(key) || isUser(key);
+}
+
+export function isJoinToken(key: string): boolean {
+  return key.startsWith('secrets/kube-system/bootstrap-token-');
+}
+
+export function isUser(key: string): boolean {
   return key.startsWith(`serviceaccounts/${usersNamespace}/`) && !key.endsWith('/default');
 }
 

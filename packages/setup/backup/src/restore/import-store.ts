@@ -12,10 +12,13 @@ import { ConfigError, defined } from '@flotilla/base';
 import { backupFiles } from '@flotilla/cluster';
 import { type Compare, isStoreError, type RequestOp, usingReserve } from '@flotilla/store-client';
 import type { ControlPlane } from '../access/control-plane.js';
+import { branchAfter, recordBranch, restoreRecordPrefix } from '../access/own-branch.js';
 import type { Entry, Registry, SavedEntry } from '../access/registry.js';
-import { inPlaceVolumes, replicatedVolumes } from '../archive/format.js';
+import { branchOf, inPlaceVolumes, replicatedVolumes } from '../archive/format.js';
 import { readJsonLines } from '../archive/json-lines.js';
 import { importBatch } from '../limits.js';
+import type { Reporter } from '../reporter.js';
+import { heldObject, isHeld } from './held-access.js';
 import { awaitingData } from './in-place.js';
 import { errorsOfVolume, pendingVolume, withChanges } from './placement.js';
 import { isRecreated, unscheduled } from './pods.js';
@@ -34,21 +37,28 @@ const machineKeys = [
  * Writes a prepared backup into an empty store. The version of a progress key counts the batches,
  * so each is applied once, even if the import is interrupted or several control planes run it.
  */
-export async function importStore({ state, saved, registry }: Pick<ControlPlane, 'state' | 'saved' | 'registry'>): Promise<void> {
+export async function importStore(
+  { state, saved, registry }: Pick<ControlPlane, 'state' | 'saved' | 'registry'>,
+  reporter?: Reporter,
+): Promise<void> {
   checkPreparedRestore(state, saved);
   const plan = defined(loadPlan(state), 'the prepared backup');
   const { storeToImport } = backupFiles(state);
-  const progressKey = Buffer.from(`flotilla-restore/${plan.digest}${registry.fullKey('')}`);
+  const progressKey = registry.recordKey(restoreRecordPrefix + plan.digest);
 
   const isEmpty = (await registry.status()).count === 0;
   const hasBegun = (await registry.store.range({ key: progressKey })).kvs.length > 0;
   if (!isEmpty && !hasBegun) throw new ConfigError('the store already contains a cluster; restore into an empty store');
 
-  let version = 0;
-  for await (const batch of batchesOf(storeToImport, plan, registry)) {
-    await importOnce(registry, batch, progressKey, version++).catch((error: unknown) => {
-      throw isStoreError(error, 'no-space') ? noSpaceError(plan) : error;
-    });
+  try {
+    const branch = branchAfter(branchOf(plan.manifest), plan.manifest.createdAt);
+    await recordBranch(registry, branch, [{ key: progressKey, result: 'equal', target: { version: 0 } }]);
+
+    let version = 0;
+    for await (const batch of batchesOf(storeToImport, plan, registry, (text) => reporter?.warn(text)))
+      await importOnce(registry, batch, progressKey, version++);
+  } catch (error) {
+    throw isStoreError(error, 'no-space') ? noSpaceError(plan) : error;
   }
 
   if ((await registry.status()).count === 0)
@@ -84,12 +94,17 @@ function noSpaceError(plan: RestorePlan): ConfigError {
   );
 }
 
-async function* batchesOf(path: string, plan: RestorePlan, registry: Registry): AsyncGenerator<readonly Entry[]> {
+async function* batchesOf(
+  path: string,
+  plan: RestorePlan,
+  registry: Registry,
+  warn: (text: string) => void,
+): AsyncGenerator<readonly Entry[]> {
   let batch: Entry[] = [];
   let bytes = 0;
   for await (const { key, base64 } of readJsonLines<SavedEntry>(path)) {
-    const saved = Buffer.from(base64, 'base64');
-    const restored = await restoredValue({ key, value: saved }, plan, registry);
+    const entry = { key, value: Buffer.from(base64, 'base64') };
+    const restored = await (isHeld(key) ? heldObject(entry, registry, warn) : restoredValue(entry, plan, registry));
     if (restored === undefined) continue;
     // Count the plain text, because every control plane must form the same batches, and a KMS envelope varies in size.
     const size = Buffer.isBuffer(restored) ? restored.length : Buffer.byteLength(jsonText(restored));
@@ -142,6 +157,7 @@ async function restoredValue(
 /** The status of a schedule that does not continue stays, so that `flotilla status` asks for a new one. */
 function withoutSchedule(status: KubernetesObject): KubernetesObject {
   const annotations = { ...status.metadata.annotations };
-  for (const key of ['nextBackup', 'takeoverAfter', 'runningOn'] as const) delete annotations[backupAnnotations[key]];
+  for (const key of ['nextBackup', 'takeoverAfter', 'runningOn', 'otherBranches'] as const)
+    delete annotations[backupAnnotations[key]];
   return { ...status, metadata: { ...status.metadata, annotations } };
 }

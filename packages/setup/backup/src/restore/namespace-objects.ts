@@ -14,6 +14,7 @@ import {
 } from '@flotilla/api';
 import { SetMap } from '@flotilla/base';
 import { isFinishedJob } from './finished-jobs.js';
+import { withUnconfirmedHeartbeat } from './held-access.js';
 import { isRecreated, unscheduled } from './pods.js';
 
 /**
@@ -74,7 +75,7 @@ export function objectsToRestore(
     if (object.metadata.deletionTimestamp !== undefined) skip(object, 'they were being deleted');
     else if (hasFinished(object)) skip(object, 'finished work must not run again');
     else if (isGenerated(object)) skip(object, 'controllers create them');
-    else wanted.push(object);
+    else wanted.push(withUnconfirmedHeartbeat(object));
   }
 
   const rank = ({ kind }: Persisted) => creationOrder.indexOf(creationOrder.includes(kind) ? kind : '*');

@@ -22,7 +22,8 @@ import { type Setup, setupName } from '../archive/setup.js';
 import { renameDurably, sync } from '../locations/files.js';
 import type { RepositorySettings } from '../locations/repository-settings.js';
 import { guardWrites } from '../write-guard.js';
-import { credentialText, isCredential } from './access.js';
+import { isUser } from './access.js';
+import { alertSettingsKey } from './held-access.js';
 import { leftBehind } from './left-behind.js';
 import { parseNodeMap } from './placement.js';
 import { resumedSchedule, writeManifests, writeSchedule } from './restore-setup.js';
@@ -124,12 +125,17 @@ function hasData(state: StateDir): boolean {
   return inData.some(({ kind }) => kind === 'own' || kind === 'volume');
 }
 
-/** The users and join tokens of a prepared backup, each as `user NAME` or `join token ID`. */
-export async function preparedCredentials(state: StateDir): Promise<readonly string[]> {
-  const names: string[] = [];
-  for await (const { key } of readJsonLines<SavedEntry>(backupFiles(state).storeToImport))
-    if (isCredential(key)) names.push(credentialText(key));
-  return names;
+/** What the owner has to decide once a prepared backup runs. The settings of alerts are encrypted, so their heartbeat URL is unknown. */
+export async function preparedAccess(
+  state: StateDir,
+): Promise<{ readonly users: readonly string[]; readonly hasAlerts: boolean }> {
+  const users: string[] = [];
+  let hasAlerts = false;
+  for await (const { key } of readJsonLines<SavedEntry>(backupFiles(state).storeToImport)) {
+    if (isUser(key)) users.push(basename(key));
+    if (key === alertSettingsKey) hasAlerts = true;
+  }
+  return { users: users.sort(), hasAlerts };
 }
 
 /** Fills a temporary directory, which then becomes the state directory's prepared backup. */

@@ -2,12 +2,13 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { backupAnnotations, type Pod } from '@flotilla/api';
+import { backupAnnotations, isSuspendedUser, type Pod, unconfirmedHeartbeatAnnotation } from '@flotilla/api';
 import { valueCipher } from '@flotilla/apiserver/value-cipher';
 import { ManualClock, seededRandom } from '@flotilla/base';
 import { backupFiles, StateDir, writePrivate } from '@flotilla/cluster';
 import { openLocal, requestedReserve, StoreError, type TxnRequest } from '@flotilla/store-client';
 import { writeKeys } from '../access/keys.js';
+import { recordedBranch } from '../access/own-branch.js';
 import { Registry } from '../access/registry.js';
 import { importBatch } from '../limits.js';
 import { node, sampleBackup, streamOf, temporaryDirectory } from '../testing/fixtures.js';
@@ -17,7 +18,7 @@ import { assignNodes } from './placement.js';
 import {
   checkPreparedRestore,
   hasPreparedRestore,
-  preparedCredentials,
+  preparedAccess,
   prepareRestore,
   refusePreparedRestore,
 } from './prepare-restore.js';
@@ -244,11 +245,61 @@ test('an encrypted backup is accepted by a cluster with an encryption configurat
   assert.doesNotThrow(() => checkPreparedRestore(state, { ...Object(saved), specs }));
 });
 
-test('a restore names the users and join tokens that come back', async (t) => {
-  const accounts = ['flotilla-users/ann', 'flotilla-users/default', 'shop/app'].map((name) => `serviceaccounts/${name}`);
-  const keys = [...accounts, 'secrets/kube-system/bootstrap-token-abcdef', 'secrets/shop/tls'];
-  const state = await prepared(t, await sampleBackup({ store: Object.fromEntries(keys.map((key) => [key, {}])) }));
-  assert.deepEqual(await preparedCredentials(state), ['user ann', 'join token abcdef']);
+const alertSettings = {
+  kind: 'Secret',
+  metadata: { name: 'flotilla-alerts', namespace: 'kube-system' },
+  data: { heartbeat: 'eA==' },
+};
+
+test('a restore suspends users, drops join tokens and sign-ins, and leaves the heartbeat URL unconfirmed', async (t) => {
+  const account = (namespace: string, name: string) => ({
+    [`serviceaccounts/${namespace}/${name}`]: { metadata: { namespace, name } },
+  });
+  const store = {
+    ...account('flotilla-users', 'ann'),
+    ...account('flotilla-users', 'default'),
+    ...account('shop', 'app'),
+    'serviceaccounts/flotilla-users/damaged': Buffer.from('?'),
+    'secrets/kube-system/bootstrap-token-abcdef': { metadata: { name: 'token' } },
+    'secrets/flotilla-dashboard/link': { metadata: { name: 'link', labels: { 'flotilla.local/sign-in': 'link' } } },
+    'secrets/flotilla-dashboard/tls': { metadata: { name: 'tls' } },
+    'secrets/kube-system/flotilla-alerts': alertSettings,
+  };
+  const state = await prepared(t, await sampleBackup({ store }));
+  assert.deepEqual(await preparedAccess(state), { users: ['ann', 'damaged'], hasAlerts: true });
+
+  const registry = emptyRegistry();
+  await importStore({ state, saved, registry });
+  const accounts = await registry.list('serviceaccounts', 0, assert.ifError);
+  assert.deepEqual(
+    accounts.map((object) => `${object.metadata.name} ${isSuspendedUser(object)}`),
+    ['ann true', 'default false', 'app false'],
+  );
+  assert.deepEqual(
+    (await registry.list('secrets')).map(({ metadata }) => [metadata.name, metadata.annotations]),
+    [
+      ['tls', undefined],
+      ['flotilla-alerts', { [unconfirmedHeartbeatAnnotation]: 'true' }],
+    ],
+  );
+});
+
+test('the restore of kube-system leaves a heartbeat URL unconfirmed, and alerts without one as they are', () => {
+  const annotationsOf = (secret: object) => objectsToRestore([secret as never], () => {})[0]?.metadata.annotations;
+  assert.deepEqual(annotationsOf(alertSettings), { [unconfirmedHeartbeatAnnotation]: 'true' });
+  assert.equal(annotationsOf({ ...alertSettings, data: {} }), undefined);
+});
+
+test('each restore starts a branch of its own, which a repeated import keeps', async (t) => {
+  const first = { id: 'original', until: '2030-01-01T00:00:00.000Z' };
+  const createdAt = '2030-02-01T00:00:00.000Z';
+  const manifest = { clusterId: 'original', createdAt, branch: { id: 'second', ancestors: [first] } };
+  const parts = { manifest, store: { 'configmaps/shop/a': { metadata: {} } } };
+  const registry = await imported(t, parts);
+  const branch = await recordedBranch(registry);
+  assert.deepEqual(branch?.ancestors, [first, { id: 'second', until: createdAt }]);
+  assert.notEqual((await recordedBranch(await imported(t, parts)))?.id, branch?.id);
+  assert.deepEqual(await recordedBranch(await imported(t, parts, registry)), branch);
 });
 
 async function imported(
@@ -301,9 +352,9 @@ test('an import fills each transaction up to its limit of keys or bytes', async 
   const registry = emptyRegistry();
   const txn = t.mock.method(registry.store, 'txn');
   await imported(t, { store: Object.fromEntries(values.map((value, i) => [`secrets/a/${i}`, value])) }, registry);
-  // Each also writes the progress key.
+  // The first records the branch. Each of the others also writes the progress key.
   assert.deepEqual(
-    txn.mock.calls.map((call) => call.arguments[0].success.length - 1),
+    txn.mock.calls.slice(1).map((call) => call.arguments[0].success.length - 1),
     [importBatch.keys, 2, 1],
   );
 });

@@ -1,11 +1,23 @@
 import { readFileSync, rmSync } from 'node:fs';
-import { alertNames, type KubernetesObject, type Lease, type Persisted, type RoleBinding } from '@flotilla/api';
-import { backupFiles, writePrivate } from '@flotilla/cluster';
+import {
+  isSuspendedUser,
+  type KubernetesObject,
+  type Lease,
+  type Persisted,
+  type RoleBinding,
+  usersNamespace,
+} from '@flotilla/api';
+import { backupFiles, type StateDir, writePrivate } from '@flotilla/cluster';
+import { systemClock } from '@flotilla/process';
 import type { ControlPlane } from '../access/control-plane.js';
+import { recordedBranch } from '../access/own-branch.js';
 import type { Registry, RegistryReader } from '../access/registry.js';
 import { stoppedRegistry } from '../access/stopped-registry.js';
+import type { Branch } from '../archive/format.js';
 import { namesListedMax } from '../limits.js';
-import { credentialText, isCredential, type Subject, subjectsOf, subjectText, usersNamespace } from './access.js';
+import { credentialText, isCredential, type Subject, subjectsOf, subjectText } from './access.js';
+import { alertSettingsKey } from './held-access.js';
+import { holdRestoredAccess, settleBranch } from './snapshot-identity.js';
 import { ignoreUnreadable, keepCurrentData, readLocalVolumes, type StoredVolume } from './snapshot-volumes.js';
 
 type Plane = Pick<ControlPlane, 'state' | 'registry'>;
@@ -20,6 +32,12 @@ interface Before {
   readonly grants: readonly string[];
   readonly grantIds?: readonly string[];
   readonly volumes?: readonly StoredVolume[];
+  /** Absent for the first branch. */
+  readonly branch?: Branch | undefined;
+  /** The store keys of the suspended users. */
+  readonly suspended?: readonly string[];
+  /** Set if the cluster could not be read. The other fields are then empty. */
+  readonly isUnknown?: boolean;
 }
 
 /** The restored store beside the cluster that it has replaced. */
@@ -84,6 +102,7 @@ export async function recordBeforeRestore(
   const objects: Record<string, string> = {};
   const grants: string[] = [];
   const grantIds: string[] = [];
+  const suspended: string[] = [];
   let timeMs = store === 'running' ? nowMs : ((await lastHeartbeatMs(reader)) ?? nowMs);
 
   for await (const { key, object } of objectsIn(reader)) {
@@ -92,6 +111,7 @@ export async function recordBeforeRestore(
 
     objects[key] = object?.metadata.uid ?? '';
     if (object === undefined) continue;
+    if (isSuspendedUser(object)) suspended.push(key);
     for (const subject of subjectsOf(object)) {
       grants.push(grantText(object, subject));
       grantIds.push(grantId(object, subject));
@@ -99,10 +119,17 @@ export async function recordBeforeRestore(
   }
 
   const volumes = await readLocalVolumes(reader);
+  const branch = await recordedBranch(reader, true);
   writePrivate(
     backupFiles(state).beforeRestore,
-    JSON.stringify({ timeMs, restoresAccess, objects, grants, grantIds, volumes } satisfies Before),
+    JSON.stringify({ timeMs, restoresAccess, objects, grants, grantIds, volumes, branch, suspended } satisfies Before),
   );
+}
+
+/** Takes the place of `recordBeforeRestore` if the cluster cannot be read. Its snapshot is then treated like a backup. */
+export function recordUnknownCluster(state: StateDir, restoresAccess: boolean): void {
+  const before: Before = { timeMs: 0, restoresAccess, objects: {}, grants: [], isUnknown: true };
+  writePrivate(backupFiles(state).beforeRestore, JSON.stringify(before));
 }
 
 /**
@@ -113,26 +140,33 @@ export async function recordBeforeRestore(
 export async function reviewRestoredStore({ state, registry }: Plane): Promise<void> {
   const files = backupFiles(state);
   const before: Before = JSON.parse(readFileSync(files.beforeRestore, 'utf8'));
-  const volumeLines = (await isSameCluster(registry, before)) ? await keepCurrentData(registry, before.volumes ?? []) : [];
+  const isSame = before.isUnknown !== true && (await isSameCluster(registry, before));
+  const volumeLines = isSame ? await keepCurrentData(registry, before.volumes ?? []) : [];
 
   const restored = new Map<string, Persisted | undefined>();
   for await (const { key, object } of objectsIn(registry)) restored.set(key, object);
   const comparison = { before, formerGrants: new Set(before.grantIds ?? before.grants), restored };
 
   const lost = [...restored.keys()].flatMap((key) => findLostAccess(key, comparison) ?? []);
-  const isOtherCluster = isOtherObject(clusterKey, comparison);
-  const withdraws = !before.restoresAccess && !isOtherCluster;
+  const withdraws = !before.restoresAccess && isSame;
   if (withdraws) {
     for (const access of lost) await withdraw(registry, access);
   }
 
-  const lines = [...reportLines(lost, withdraws, comparison), ...volumeLines, ...lostSettingsLines(comparison)];
+  const former = { isSame, branch: before.branch, suspended: before.suspended ?? [], restoresAccess: before.restoresAccess };
+  const heldLines = await holdRestoredAccess(registry, former);
+  await settleBranch(registry, former, systemClock.wallMs());
+
+  // In another cluster, users and join tokens are held rather than brought back.
+  const listed = isSame || before.restoresAccess ? lost : lost.filter(({ key }) => !isCredential(key));
+  const comparedLines = before.isUnknown ? [] : reportLines(listed, withdraws, comparison);
+  const lines = [...comparedLines, ...heldLines, ...volumeLines, ...lostSettingsLines(comparison)];
   writePrivate(files.restoreReport, lines.map((line) => `${line}\n`).join(''));
   rmSync(files.beforeRestore);
 }
 
 async function isSameCluster(registry: Registry, before: Before): Promise<boolean> {
-  const system = (await registry.list('namespaces')).find(({ metadata }) => metadata.name === 'kube-system');
+  const system = await registry.get(clusterKey).catch(ignoreUnreadable);
   return wasUnreadable(clusterKey, before) || system?.metadata.uid === before.objects[clusterKey];
 }
 
@@ -199,7 +233,7 @@ function lostSettingsLines({ before, restored }: Comparison): readonly string[] 
     (owner) =>
       `Warning: the snapshot lacks the backup schedule of ${owner}; unless that machine is still a control plane, run "flotilla backup schedule" again`,
   );
-  if (lostKeys.includes(`secrets/${alertNames.namespace}/${alertNames.settings}`))
+  if (lostKeys.includes(alertSettingsKey))
     lines.push('Warning: alerts are off, because the snapshot lacks their settings; run "flotilla alerts set" again');
   return lines;
 }

@@ -3,7 +3,7 @@ import type { RepositorySettings } from '../locations/repository-settings.js';
 
 /**
  * The settings of scheduled backups. They are not an API object: anyone who can write Secrets could then
- * redirect backups with the CA keys, and a restored copy of the cluster would delete the original's backups.
+ * redirect backups with the CA keys.
  */
 export interface Settings {
   readonly repository: RepositorySettings;

@@ -1,9 +1,11 @@
 import { type Cancel, errorMessage } from '@flotilla/base';
 import type { ControlPlane } from '../access/control-plane.js';
-import { type Contents, errorsOf } from '../archive/format.js';
-import { backUpCluster, clusterIdOf } from '../create/create-backup.js';
+import { branchForBackup } from '../access/own-branch.js';
+import { type Branch, branchOf, type Contents, errorsOf } from '../archive/format.js';
+import { backUpCluster } from '../create/create-backup.js';
 import { outlastOutage } from '../create/outlast-outage.js';
 import { errorTextMax, lockedRetentionMsMax, scheduleLeaseMs } from '../limits.js';
+import { areRelated, isInHistory } from '../locations/branches.js';
 import { NoRepositoryError } from '../locations/presence.js';
 import type { Repository } from '../locations/repository.js';
 import { isSameLocation } from '../locations/repository-settings.js';
@@ -48,10 +50,10 @@ export async function backUp(run: Run, { wasInterrupted, waitsForLocks, onSaved 
   // The repository is not created here, so that an unmounted disk fails the backup.
   const create = async () => {
     const repository = await scheduledRepository(settings.repository, reporter);
-    const clusterId = await outlastOutage(() => clusterIdOf(plane), clock, reporter);
+    const branch = await outlastOutage(() => branchForBackup(plane), clock, reporter);
     await recordUse(plane, settings.repository, reporter);
-    if (wasInterrupted) await repository.cleanUp(clusterId);
-    return { repository, contents: await backUpCluster(plane, clusterId, repository, reporter) };
+    if (wasInterrupted) await repository.cleanUp(branch.id);
+    return { repository, contents: await backUpCluster(plane, branch, repository, reporter) };
   };
 
   let created: { readonly repository: Repository; readonly contents: Contents };
@@ -65,7 +67,8 @@ export async function backUp(run: Run, { wasInterrupted, waitsForLocks, onSaved 
   const { repository, contents } = created;
   onSaved?.(contents);
 
-  const { createdAt, clusterId } = contents.manifest;
+  const { createdAt } = contents.manifest;
+  const branch = branchOf(contents.manifest);
   const errors = errorsOf(contents);
   const longPauses = contents.notes.flatMap(({ isLongPause, message }) => (isLongPause ? message : []));
 
@@ -81,13 +84,23 @@ export async function backUp(run: Run, { wasInterrupted, waitsForLocks, onSaved 
     overdueAfter: timeText(nextMs + tookMs + retryMs(settings)),
   });
 
-  await deleteOldBackups(run, repository, clusterId, waitsForLocks ? nextMs : 0).catch((error: unknown) =>
+  await recordRivals(run, repository, branch).catch((error: unknown) =>
+    reporter.warn(`failed to check whether the history has branched: ${errorMessage(error)}`),
+  );
+  await deleteOldBackups(run, repository, branch.id, waitsForLocks ? nextMs : 0).catch((error: unknown) =>
     recordError(run, `the backup was saved, but old ones were not deleted: ${errorMessage(error)}`),
   );
 }
 
+/** Tells `flotilla why` of the branches that make `latest` ambiguous, before a disaster does. */
+async function recordRivals(run: Run, repository: Repository, own: Branch): Promise<void> {
+  const others = (await repository.list()).filter((backup) => !isInHistory(backup, own));
+  const ids = (await repository.branches(others)).filter((other) => areRelated(other, own)).map(({ id }) => id.slice(0, 8));
+  await record(run, { otherBranches: ids.length === 0 ? null : ids.join(' ') });
+}
+
 /** @param untilMs how long to wait for the repository's locks */
-async function deleteOldBackups(run: Run, repository: Repository, clusterId: string, untilMs: number): Promise<void> {
+async function deleteOldBackups(run: Run, repository: Repository, branchId: string, untilMs: number): Promise<void> {
   const { plane, schedules, reporter, schedule, settings } = run;
   const { clock } = plane.client;
   const read = <T>(work: () => Promise<T>) => outlastOutage(work, clock, reporter);
@@ -103,7 +116,7 @@ async function deleteOldBackups(run: Run, repository: Repository, clusterId: str
   const sinceMs = schedule.lockedSinceMs ?? clock.wallMs();
   const promises = await read(() => promisesFor(settings, schedules));
   try {
-    await repository.retain(clusterId, promises, async () => clock.wallMs() < untilMs && (await isCurrent()));
+    await repository.retain(branchId, promises, async () => clock.wallMs() < untilMs && (await isCurrent()));
     await setLockedSince(undefined);
   } catch (error) {
     // After a restore, the lock of a machine that was lost during a backup can outlast several intervals.

@@ -1,7 +1,7 @@
 import { ConfigError, errorMessage } from '@flotilla/base';
 import { isStoreError } from '@flotilla/store-client';
 import type { ControlPlane } from '../access/control-plane.js';
-import { isPartial } from '../archive/format.js';
+import { branchOf, isPartial } from '../archive/format.js';
 import { createBackup } from '../create/create-backup.js';
 import { scheduledRepository } from '../locations/scheduled-repository.js';
 import type { Reporter } from '../reporter.js';
@@ -34,7 +34,7 @@ async function backUpUnrecorded(
   const repository = await scheduledRepository(settings.repository, reporter);
   const contents = await createBackup(plane, repository, reporter);
   await repository
-    .retain(contents.manifest.clusterId, await promisesFor(settings, schedules), () => false)
+    .retain(branchOf(contents.manifest).id, await promisesFor(settings, schedules), () => false)
     .catch((error: unknown) => reporter.warn(`the backup was saved, but old ones were not deleted: ${errorMessage(error)}`));
   return isPartial(contents) ? 'partial' : 'complete';
 }

@@ -9,13 +9,14 @@ import type { ControlPlane } from '../access/control-plane.js';
 import { SharedSchedules } from '../schedule-state/shared-schedules.js';
 import { node, registryWith, temporaryDirectory } from './fixtures.js';
 
-/** It logs its commands, and lists the file `snapshots`. The file `locked` locks the repository, and `slow` delays `init`. */
+/** It logs its commands, and lists the file `snapshots`, and dumps the file `dump-ID`. The file `locked` locks the repository, and `slow` delays `init`. */
 const restic = `#!/bin/sh
 cd "$PATH"; PATH=/usr/bin:/bin; shift; echo "$*" >>log
 if [ "$1" = init ]; then [ ! -e slow ] || sleep 1; mkdir -p "$RESTIC_REPOSITORY/data"; : >"$RESTIC_REPOSITORY/config"; fi
 [ -e "$RESTIC_REPOSITORY/config" ] || exit 10
 case "$1" in
   snapshots) cat snapshots;;
+  dump) shift $(($# - 2)); cat "dump-$1";;
   backup) echo {}; cat >/dev/null;;
   forget | prune) [ ! -e locked ] || exit 11;;
 esac`;

@@ -2,7 +2,10 @@
 // @test reads=packages/docs/operate/backup.md
 
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { eventually, fileRequires, isolatedNetwork, program, requires } from '@flotilla/testing';
@@ -113,6 +116,54 @@ test('a restored cluster fills an empty hostPath before its pod starts, and leav
   assert.equal(await sh('kubectl logs kept; kubectl logs lost'), 'newer\nsaved\n');
   await eventually('the restore is complete', () => !existsSync(`${directory}/state/restore`), slowMs);
   await sh('flotilla backup create again.backup');
+});
+
+test("a rehearsal leaves the original's backups and heartbeat alone, and its users wait to be resumed", async (t) => {
+  let heartbeats = 0;
+  const receiver = createServer((request, response) => {
+    if (request.method === 'GET') heartbeats++;
+    response.end();
+  }).listen(0, '127.0.0.1');
+  t.after(() => receiver.close());
+  await once(receiver, 'listening');
+  const url = `http://127.0.0.1:${(receiver.address() as AddressInfo).port}`;
+  const repository = '--repository repository';
+  const backups = async () => [
+    ...(await sh(`flotilla backup list ${repository}`)).matchAll(/^(\w{8}) +\S+ +(\w{8})\S+ +complete$/gm),
+  ];
+
+  await sh(`flotilla ${up}; FLOTILLA_ALERT_WEBHOOK=${url} FLOTILLA_ALERT_HEARTBEAT=${url} flotilla alerts set --format slack`);
+  await assert.rejects(sh('flotilla user create ann --role view'), /--all-namespaces/);
+  await sh('flotilla user create ann --role view --namespace default >ann');
+  await sh(`flotilla backup create ${repository}; kubectl create configmap orders; flotilla backup create ${repository}`);
+  const [[, earlier] = [], [, newest, original] = []] = await backups();
+
+  const printed = await sh(`flotilla down --wipe; flotilla backup restore ${earlier} ${repository}`);
+  heartbeats = 0;
+  await sh(`flotilla ${up}; flotilla alerts set --cluster rehearsal`);
+  await assert.rejects(sh('kubectl --kubeconfig ann get pods'), /must be logged in/);
+  await sh(`flotilla backup schedule ${repository} --every 24h --keep 1; flotilla backup now`);
+  assert.match(
+    await sh('flotilla status || true'),
+    new RegExp(`user resume ann.*alerts confirm.*delete-branch ${original}`, 's'),
+  );
+  assert.equal(heartbeats, 0);
+
+  await sh(printed.match(/^ +flotilla (user resume|alerts confirm).*/gm)?.join('\n') ?? assert.fail(printed));
+  await sh('kubectl --kubeconfig ann get pods');
+  await eventually('the heartbeat URL is called', () => heartbeats > 0, slowMs);
+
+  const [, , rehearsal] = (await backups()).at(-1) ?? [];
+  assert.match(await sh(`flotilla backup list latest ${repository}`), new RegExp(`Cluster: +${rehearsal}`));
+  await sh('flotilla down --wipe');
+  await assert.rejects(sh(`flotilla backup restore latest ${repository}`), /has branched/);
+  const deletion = docsBlock('packages/docs/operate/backup.md', 'delete-branch');
+  await sh(deletion.replace('BRANCH', `${rehearsal} --force`).replace(/s3:\S+/, 'repository'));
+  assert.deepEqual(
+    (await backups()).map(([, id]) => id),
+    [earlier, newest],
+  );
+  await sh(`flotilla backup restore latest ${repository}; flotilla ${up}; kubectl get configmap orders`);
 });
 
 test(

@@ -56,7 +56,7 @@ describe('the keys of two control planes and a node', () => {
     );
     await sh(
       'cp1',
-      `cp ${state}/kubeconfig old-admin; cp -r ${state}/pki old-pki; flotilla user create ann --role=view >old-ann`,
+      `cp ${state}/kubeconfig old-admin; cp -r ${state}/pki old-pki; flotilla user create ann --role=view --all-namespaces >old-ann`,
     );
     await sh('cp1', 'eval "$(flotilla env)"; flotilla store snapshot save snapshot');
   });
@@ -85,7 +85,7 @@ describe('the keys of two control planes and a node', () => {
   test('after rotate-ca, old and new credentials work, although it is killed at every step', async () => {
     await sh('cp1', `${podToken} >old-pod-token; ${legacyToken} >old-legacy-token`);
     await killedAtEveryStep('cp1', 'flotilla certs rotate-ca', clusterWorks);
-    await sh('cp2', 'flotilla user create ann --role=view >new-ann');
+    await sh('cp2', 'flotilla user create ann --role=view --all-namespaces >new-ann');
     await sh('n1', 'for name in old-admin old-ann new-ann; do kubectl --kubeconfig=$name get pods; done');
     await sh('n1', withToken('cat old-pod-token'));
   });

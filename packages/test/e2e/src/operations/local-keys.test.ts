@@ -57,7 +57,7 @@ test("a new cluster applies its manifests and encrypts Secrets, and the manual's
   assert.match(await sh(`${create}; ${revoke} --dry-run; ${list}`), /alice +edit +default +2/);
   await asAlice('create configmap hers');
   await assert.rejects(asAlice('get secrets -n kube-system'), /Forbidden/);
-  await sh(`${revoke}; flotilla user create alice --role=view`);
+  await sh(`${revoke}; flotilla user create alice --role=view --all-namespaces`);
   await assert.rejects(asAlice('get pods'), /must be logged in/);
 
   assert.match(

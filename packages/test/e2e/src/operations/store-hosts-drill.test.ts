@@ -43,7 +43,10 @@ describe('a cluster with store hosts changes its keys and all its addresses', ()
       /All Secrets are encrypted/,
     );
     assert.match(await site.fromWorkstation('flotilla certs rotate-ca -f cluster.yaml'), /^cp1 +\[rotate-ca\].*still trusted/s);
-    writeFileSync(`${site.shared}/ann`, await site.fromWorkstation('flotilla user create ann --role view -f cluster.yaml'));
+    writeFileSync(
+      `${site.shared}/ann`,
+      await site.fromWorkstation('flotilla user create ann --role view --all-namespaces -f cluster.yaml'),
+    );
     await site.sh('n1', 'kubectl --kubeconfig=ann get pods');
     await site.fromWorkstation('flotilla user revoke ann -f cluster.yaml');
     await assert.rejects(site.sh('n1', 'kubectl --kubeconfig=ann get pods'), /must be logged in/);

@@ -49,7 +49,8 @@ export const dailyUse: Scenario = {
     { command: 'token delete', args: token, refusal: /has no token/ },
     { command: 'certs upload', changes: bootstrapToken },
     { command: 'init', args: '--schedulable', prepare: (site) => site.sh('cp1', 'flotilla certs upload') },
-    { command: 'user create', args: 'ann --role view', changes: /^ServiceAccount flotilla-users\/ann$/ },
+    { command: 'user create', args: 'ann --role view --all-namespaces', changes: /^ServiceAccount flotilla-users\/ann$/ },
+    { command: 'user resume', args: 'ann' },
     { command: 'user revoke', args: 'ann', refusal: /has no user/ },
     { command: 'sign-in', args: '--token' },
     { command: 'kubeconfig merge', args: '--file /var/lib/merged' },
@@ -66,6 +67,7 @@ export const dailyUse: Scenario = {
       prepare: receiveAlerts,
       changes: /^ConfigMap kube-system\/flotilla-alerts/,
     },
+    { command: 'alerts confirm' },
     { command: 'alerts unset' },
     { command: 'stop', args: 'scheduler' },
     { command: 'start', args: 'scheduler' },
@@ -109,6 +111,17 @@ export const keysAndBackups: Scenario = {
       args: '/var/lib/backup',
       prepare: (site) => site.sh('cp1', 'flotilla reset --force'),
       hasNoApi: true,
+    },
+    {
+      command: 'backup delete-branch',
+      args: `$(cat branch) --force ${repository}`,
+      prepare: (site) =>
+        site.sh(
+          'cp1',
+          `flotilla backup list ${repository} | awk 'NR == 2 { print $3 }' >branch
+          flotilla init --disable=metrics,gateway; flotilla backup create ${repository}`,
+        ),
+      refusal: /names no single branch/,
     },
   ],
 };

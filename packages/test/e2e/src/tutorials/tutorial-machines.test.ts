@@ -97,7 +97,7 @@ test('the dashboard runs on a control plane, and requires the sign-in', async ()
 });
 
 test("a user's kubeconfig works on a workstation, which cannot resolve the endpoint", async () => {
-  cluster.write('user.kubeconfig', await vm3.output('flotilla user create ada --role view'));
+  cluster.write('user.kubeconfig', await vm3.output('flotilla user create ada --role view --all-namespaces'));
   await prints(() => cluster.onWorkstation('kubectl --kubeconfig=user.kubeconfig auth whoami'), /ada/);
 });
 

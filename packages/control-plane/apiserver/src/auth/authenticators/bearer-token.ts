@@ -1,4 +1,4 @@
-import { statusErrors } from '@flotilla/api';
+import { statusErrors, usersNamespace } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
 import { bearerProtocol } from '../../http/bearer-protocol.js';
 import type { Exchange } from '../../http/exchange.js';
@@ -7,7 +7,7 @@ import type { UserInfo } from '../../requests/user-info.js';
 import { type Authenticator, type TokenAuthenticator, type TokenIdentity, TokenRejectedError } from './authenticator.js';
 
 /** The tokens of `flotilla user create` are not cached, so that revoking them takes effect immediately. */
-const revocableUserPrefix = 'system:serviceaccount:flotilla-users:';
+const revocableUserPrefix = `system:serviceaccount:${usersNamespace}:`;
 
 /**
  * Authenticates a token in the Authorization header or, for browsers, in a WebSocket subprotocol.

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { resourceTypes } from '@flotilla/api';
+import { resourceTypes, suspendedAnnotation } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { FakeCluster } from '@flotilla/client/testing';
 import { applyObject } from '@flotilla/cluster';
 import type { Step } from '../../local/operation.js';
-import { createUserSteps, listUsers, revokeUserSteps } from './users.js';
+import { createUserSteps, listUsers, resumeUserSteps, revokeUserSteps } from './users.js';
 
 const expires = '2031-01-01T00:00:00Z';
 const hourMs = 3_600_000;
@@ -32,9 +32,9 @@ test('creating, changing and revoking a user complete after an interruption at a
   const create = (role: string, ...namespaces: string[]) =>
     interruptAtEveryStep(() => createUserSteps(client, { name: 'ann', role, namespaces }, hourMs, () => {}));
   await create('edit');
-  assert.deepEqual(await listUsers(client), [{ name: 'ann', role: 'edit', namespaces: ['*'], expires }]);
+  assert.deepEqual(await listUsers(client), [{ name: 'ann', role: 'edit', namespaces: ['*'], expires, isSuspended: false }]);
   await create('view', 'shop');
-  assert.deepEqual(await listUsers(client), [{ name: 'ann', role: 'view', namespaces: ['shop'], expires }]);
+  assert.deepEqual(await listUsers(client), [{ name: 'ann', role: 'view', namespaces: ['shop'], expires, isSuspended: false }]);
   await interruptAtEveryStep(() => revokeUserSteps(client, 'ann'));
   assert.deepEqual([await listUsers(client), (await client.resource(resourceTypes.roleBindings).list()).items], [[], []]);
   await assert.rejects(revokeUserSteps(client, 'ann'), /has no user "ann"/);
@@ -81,8 +81,8 @@ test("a role is bound to the user's own account, in place of the user's earlier 
     ],
   );
   assert.deepEqual(await listUsers(client), [
-    { name: 'bob', role: 'edit', namespaces: ['blog'], expires },
-    { name: 'ann', role: 'view', namespaces: ['shop'], expires },
+    { name: 'bob', role: 'edit', namespaces: ['blog'], expires, isSuspended: false },
+    { name: 'ann', role: 'view', namespaces: ['shop'], expires, isSuspended: false },
   ]);
 });
 
@@ -143,4 +143,31 @@ test("the namespace's default account is not revoked as a user", async (t) => {
     metadata: { name: 'default', namespace: 'flotilla-users' },
   });
   await assert.rejects(revokeUserSteps(client, 'default'), /reserved/);
+});
+
+async function withSuspendedAnn(t: TestContext) {
+  const client = await start(t);
+  await create(client, 'ann', 'view', ['shop']);
+  const accounts = client.resource(resourceTypes.serviceAccounts);
+  const options = { namespace: 'flotilla-users' };
+  const { metadata } = await accounts.patch('ann', { metadata: { annotations: { [suspendedAnnotation]: 'true' } } }, options);
+  const state = async () => ({
+    isSuspended: (await listUsers(client))[0]?.isSuspended,
+    keepsTokens: (await accounts.get('ann', options)).metadata.uid === metadata.uid,
+  });
+  return { client, state };
+}
+
+test('a resumed user keeps the earlier tokens, and an unknown name resumes nobody', async (t) => {
+  const { client, state } = await withSuspendedAnn(t);
+  await assert.rejects(resumeUserSteps(client, ['ann', 'eve']), /has no user "eve"/);
+  assert.deepEqual(await state(), { isSuspended: true, keepsTokens: true });
+  for (const step of await resumeUserSteps(client, ['ann', 'ann'])) await step.run();
+  assert.deepEqual(await state(), { isSuspended: false, keepsTokens: true });
+});
+
+test('a new kubeconfig for a suspended user does not revive the earlier ones', async (t) => {
+  const { client, state } = await withSuspendedAnn(t);
+  await create(client, 'ann', 'view', ['shop']);
+  assert.deepEqual(await state(), { isSuspended: false, keepsTokens: false });
 });

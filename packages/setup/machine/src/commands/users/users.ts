@@ -1,10 +1,13 @@
 import {
   type ClusterRoleBinding,
   ignoreNotFound,
+  isSuspendedUser,
   type KubernetesObject,
   type Persisted,
   type RoleBinding,
   resourceTypes,
+  suspendedAnnotation,
+  usersNamespace,
 } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { applyObject } from '@flotilla/cluster';
@@ -12,7 +15,7 @@ import { ConfigError } from '@flotilla/process';
 import type { Step } from '../../local/operation.js';
 
 /** A user is a ServiceAccount in this namespace. Unlike a certificate, its tokens stop working when it is deleted. */
-const namespace = 'flotilla-users';
+const namespace = usersNamespace;
 const userLabel = 'flotilla.local/user';
 const expiresAnnotation = 'flotilla.local/expires';
 const rbacGroup = 'rbac.authorization.k8s.io';
@@ -32,6 +35,7 @@ interface Grant {
 interface User extends Grant {
   /** When the last of the user's tokens expires. */
   readonly expires: string;
+  readonly isSuspended: boolean;
 }
 
 interface Token {
@@ -63,7 +67,16 @@ export async function createUserSteps(
     if (granted === '' || !(await exists(client.resource(resourceTypes.namespaces).get(granted))))
       throw new ConfigError(`--namespace: the cluster has no namespace "${granted}"; create it first`);
 
+  // A new kubeconfig must not revive the earlier ones, which the owner may have revoked after the backup.
+  const accounts = client.resource(resourceTypes.serviceAccounts);
+  const account = await accounts.get(name, { namespace }).catch(ignoreNotFound);
+  const revocation = {
+    title: 'Revoke the earlier kubeconfigs of the suspended user',
+    run: () => accounts.delete(name, { namespace }).catch(ignoreNotFound),
+  };
+
   return [
+    ...(account !== undefined && isSuspendedUser(account) ? [revocation] : []),
     {
       title: `Create the ServiceAccount ${namespace}/${name}`,
       async run() {
@@ -98,10 +111,26 @@ export async function revokeUserSteps(client: ApiClient, name: string): Promise<
   ];
 }
 
+/**
+ * The steps that end the suspension of users, so that their earlier kubeconfigs work again.
+ * @throws ConfigError if one of the users does not exist
+ */
+export async function resumeUserSteps(client: ApiClient, names: readonly string[]): Promise<readonly Step[]> {
+  const accounts = client.resource(resourceTypes.serviceAccounts);
+  const known = (await accounts.list({ namespace })).items.map(({ metadata }) => metadata.name);
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown !== undefined)
+    throw new ConfigError(`the cluster has no user "${unknown}"; list the users with "flotilla user list"`);
+
+  const patch = { metadata: { annotations: { [suspendedAnnotation]: null } } };
+  return names.map((name) => ({ title: `Resume ${name}`, run: () => accounts.patch(name, patch, { namespace, type: 'merge' }) }));
+}
+
 export async function listUsers(client: ApiClient): Promise<readonly User[]> {
   const bindings = await listBindings(client, userLabel);
   const { items } = await client.resource(resourceTypes.serviceAccounts).list({ namespace, labelSelector: userLabel });
-  return items.map(({ metadata: { name, annotations } }) => {
+  return items.map((account) => {
+    const { name, annotations } = account.metadata;
     const own = bindings.filter(({ metadata }) => metadata.labels?.[userLabel] === name);
     const role = [...new Set(own.map(({ roleRef }) => roleRef.name))].join();
     return {
@@ -109,6 +138,7 @@ export async function listUsers(client: ApiClient): Promise<readonly User[]> {
       role,
       namespaces: own.map(({ metadata }) => metadata.namespace ?? '*'),
       expires: annotations?.[expiresAnnotation] ?? '',
+      isSuspended: isSuspendedUser(account),
     };
   });
 }

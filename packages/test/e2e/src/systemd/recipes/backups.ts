@@ -2,7 +2,17 @@ import assert from 'node:assert/strict';
 import { parse } from 'yaml';
 import type { TutorialCluster } from '../tutorial-cluster.js';
 import { installKubectl } from '../tutorial-steps.js';
-import { applyClusterFile, block, inClone, line, setMachines, soon, span, withRepository } from './owner.js';
+import {
+  applyClusterFile,
+  block,
+  commandsAfterRestore,
+  inClone,
+  line,
+  setMachines,
+  soon,
+  span,
+  withRepository,
+} from './owner.js';
 
 export async function backUpToS3(cluster: TutorialCluster): Promise<void> {
   await cluster.inRootShell(withRepository(cluster, line('operate/backup', 'list --repository').replace('list', 'create')));
@@ -33,6 +43,7 @@ export async function restoreEverything(cluster: TutorialCluster): Promise<void>
   const init = /flotilla init .*/.exec(printed)?.[0] ?? assert.fail(printed);
   await cluster.inRootShell(`${init} --node-name ${cluster.vm(0).name}`);
   await applyClusterFile(cluster);
+  for (const command of commandsAfterRestore(printed)) await cluster.inRootShell(command);
   for (const vm of cluster.vms) await installKubectl(cluster, vm);
   if (cluster.isReplicated) await cluster.inRootShell(block('applications/replicated-database', 'delete endpoints'));
 

@@ -121,3 +121,8 @@ export async function siteIsHealthy(cluster: TutorialCluster): Promise<void> {
   await prints(() => inClone(cluster, 'kubectl get --raw /readyz'), /^ok/);
   await whyIsRight((command) => cluster.inRootShell(command));
 }
+
+/** The commands with which a restore's output says to resume the users and to confirm the heartbeat URL. */
+export function commandsAfterRestore(printed: string): readonly string[] {
+  return printed.match(/flotilla (user resume [^\r\n]+|alerts confirm)/g) ?? [];
+}

@@ -1,4 +1,4 @@
-import { isRecord, type KubernetesObject } from '@flotilla/api';
+import { isRecord, isSuspendedUser, type KubernetesObject } from '@flotilla/api';
 import { deletedObjectGraceMs } from '../../../limits.js';
 import { TokenRejectedError } from '../authenticator.js';
 
@@ -52,6 +52,8 @@ export async function resolveDependencies(
     const object = await objects.get(resource, namespace, name);
     const why = problem(object);
     if (why !== undefined) throw new TokenRejectedError(why);
+    if (resource === 'serviceaccounts' && object !== undefined && isSuspendedUser(object))
+      throw new TokenRejectedError(`user ${name} is suspended since a restore; run "flotilla user resume ${name}"`);
     found.push(object);
   }
   return found;

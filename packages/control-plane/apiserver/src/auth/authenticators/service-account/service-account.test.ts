@@ -231,3 +231,16 @@ test('a legacy token gets a warning only if its account lists its Secret', async
   stored.serviceaccounts.secrets.push({ name: secret.name });
   assert.match((await verify(storeToken())).warning, /auto-generated/);
 });
+
+test("a suspended user's tokens are rejected, and work again once the user is resumed", async () => {
+  const { stored, verify, storeToken } = newCluster();
+  const [namespace, subject] = ['flotilla-users', 'system:serviceaccount:flotilla-users:web'];
+  for (const resource of ['serviceaccounts', 'secrets']) stored[resource].metadata.namespace = namespace;
+  const bound = key.sign({ ...boundClaims(), sub: subject, 'kubernetes.io': { namespace, serviceaccount } });
+  const legacy = storeToken({ ...legacyClaims, sub: subject, 'kubernetes.io/serviceaccount/namespace': namespace });
+
+  stored.serviceaccounts.metadata.annotations = { 'flotilla.local/suspended': 'true' };
+  for (const token of [bound, legacy]) await assert.rejects(verify(token), /user web is suspended/);
+  stored.serviceaccounts.metadata.annotations = {};
+  for (const token of [bound, legacy]) assert.equal((await verify(token)).user.username, subject);
+});

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { block, inClone, line, setMachines, withRepository } from '../../../systemd/recipes/owner.js';
+import { block, commandsAfterRestore, inClone, line, setMachines, withRepository } from '../../../systemd/recipes/owner.js';
 import { installKubectl } from '../../../systemd/tutorial-steps.js';
 import { setInDns, type Turn, withOutage } from '../site.js';
 import { perform } from '../terminal.js';
@@ -36,6 +36,7 @@ export async function restoreCluster(turn: Turn): Promise<void> {
     const init = printed.match(/flotilla init --.*/g)?.at(-1) ?? assert.fail(`restore printed no init command:\n${printed}`);
     await perform(turn, `${init} --node-name ${cluster.vm(0).name}`);
     await createCluster(turn);
+    for (const command of commandsAfterRestore(printed)) await perform(turn, command);
 
     for (const vm of cluster.vms) await installKubectl(cluster, vm);
     await setInDns(site, cluster.vms, true);
