@@ -1,6 +1,6 @@
 import { StateDir } from '@flotilla/cluster';
 import { changeWireguard, runOnControlPlane } from '@flotilla/machine';
-import { ConfigError, integerFlag } from '@flotilla/process';
+import { ConfigError, parseInteger } from '@flotilla/process';
 import { wireguard as tunnel } from '@flotilla/system';
 import { defineCommand } from '../command.js';
 import { addOperationFlags, forwardedFlags, type OperationFlags, runInterruptibly } from '../operation-flags.js';
@@ -8,19 +8,17 @@ import { connectOverSsh } from '../run-over-ssh.js';
 
 const print = (line: string) => console.log(line);
 
-type Flags = OperationFlags & { readonly mtu?: number };
+type Flags = OperationFlags & { readonly mtu?: number | 'auto' };
 
 export const wireguard = defineCommand<Flags>({
   name: 'wireguard',
   arguments: '<state>',
   description: 'Turn the encryption of traffic between nodes "on" or "off"; pods keep running',
   options: (command) =>
-    void integerFlag(
-      addOperationFlags(command),
-      'mtu',
-      "the tunnel's MTU (default: from the nodes' interfaces, at most 1420)",
-      undefined,
-      tunnel.mtuRange,
+    void addOperationFlags(command).option(
+      '--mtu <bytes>',
+      "the tunnel's MTU, or auto to derive it from the nodes' interfaces, at most 1420 (default: as last time, or auto)",
+      (text: string) => (text === 'auto' ? text : parseInteger(text, tunnel.mtuRange)),
     ),
   async run([word], { stateDir, filename, mtu, dryRun }) {
     if (word !== 'on' && word !== 'off') throw new ConfigError(`want "on" or "off", not "${word}"`);

@@ -68,3 +68,26 @@ test('only the ports of pod traffic and of the kubelet must be open without Wire
   assert.ok(await behindUfw(kubelet));
   assert.equal(await behindUfw(pods, kubelet), undefined);
 });
+
+test('the MTU stays unless the command mentions it', async () => {
+  const facts = {
+    nodes: [],
+    nowMs: 5,
+    settings: { ...settings, wireguard: { enabled: false, revision: 1, apiPort: 6_443, mtu: 1_300 } },
+  };
+  const published = async (mtu: number | 'auto' | undefined) => {
+    const texts: unknown[] = [];
+    const plan = planWireguard(
+      { enabled: true, apiPort: 6_443, mtu },
+      'id',
+      facts,
+      async (data) => void texts.push(data['WireGuard']),
+    );
+    const [step] = plan.kind === 'steps' ? plan.steps : [];
+    await (step?.run as (() => Promise<undefined>) | undefined)?.();
+    return texts.join();
+  };
+  assert.equal(await published(undefined), 'on revision=5 apiPort=6443 mtu=1300');
+  assert.equal(await published(1_340), 'on revision=5 apiPort=6443 mtu=1340');
+  assert.equal(await published('auto'), 'on revision=5 apiPort=6443');
+});

@@ -22,12 +22,17 @@ import { observeRollout, rollout } from '../shared/rollout.js';
 
 type Publish = (data: Readonly<Record<string, string | null>>) => Promise<undefined>;
 
+interface WantedWireguard extends Omit<WireguardSettings, 'revision' | 'mtu'> {
+  /** Undefined keeps the cluster's. `auto` derives it from the nodes' interfaces again. */
+  readonly mtu?: number | 'auto' | undefined;
+}
+
 const noSteps: Plan = { kind: 'steps', steps: [] };
 const noCheckRequest = { [wireguardKeys.check]: null, [wireguardKeys.directPeers]: null };
 const providerWarning = `your provider's firewall must allow all of the cluster's ports between the machines, including 8472/UDP; to go back, run "flotilla change wireguard on"`;
 
 /** Turns WireGuard on or off on every machine. Only the proxies restart. */
-export function changeWireguard(state: StateDir, enabled: boolean, mtu: number | undefined): Operation {
+export function changeWireguard(state: StateDir, enabled: boolean, mtu: WantedWireguard['mtu']): Operation {
   const wanted = { enabled, apiPort: loadMachine(state).bindPort ?? 6_443, mtu };
   const checkId = randomUUID();
   const publish: Publish = (data) =>
@@ -45,13 +50,14 @@ export function changeWireguard(state: StateDir, enabled: boolean, mtu: number |
 }
 
 export function planWireguard(
-  wanted: Omit<WireguardSettings, 'revision'>,
+  { mtu, ...request }: WantedWireguard,
   checkId: string,
   facts: RolloutFacts,
   publish: Publish,
 ): Plan {
   const { nodes, nowMs } = facts;
   const current = facts.settings.wireguard;
+  const wanted = { ...request, mtu: mtu === 'auto' ? undefined : (mtu ?? current?.mtu) };
   const isPublished = current?.enabled === wanted.enabled && current.apiPort === wanted.apiPort && current.mtu === wanted.mtu;
   const revision = isPublished ? current.revision : Math.max((current?.revision ?? 0) + 1, Math.floor(nowMs));
 
