@@ -49,12 +49,22 @@ export { podLinkMac } from './pod-link.js';
 export { type PodPath, readPodMtu } from './pod-mtu.js';
 export { type ListenRequest, type ListenResponse, type PortProtocol, portKey } from './port-publishing-protocol.js';
 export {
+  closeToOthers,
+  closeVolumesDirectory,
+  isDedicated,
+  isOpenToOthers,
+  keptName,
+  sharedVolumesDirectory,
+} from './private-directories.js';
+export {
   forwardingLoopText,
   markBuiltInNetwork,
   type NodeProbeResult,
   ProbeResultFile,
   readBuiltInNetwork,
+  readPolicyEnforcement,
   readProbeResults,
+  writePolicyEnforcement,
 } from './probe-results.js';
 export { pathExists, readIfPossible, readUnlessMissing } from './read-file.js';
 export { relayDatagrams } from './relay-datagrams.js';

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { Clock, Logger } from '@flotilla/base';
 import { writeFileAtomic } from './atomic-write.js';
 import type { PodPath } from './pod-mtu.js';
+import { readUnlessMissing } from './read-file.js';
 
 /** A Node condition without its timestamps. */
 export interface NodeProbeResult {
@@ -21,6 +22,7 @@ const writers = ['supervisor', 'proxy'] as const;
 const touchMs = 15_000;
 const staleMs = 45_000;
 const builtInNetworkFile = 'built-in-network';
+const policyEnforcementFile = 'policy-enforcement';
 
 /** One writer's results. */
 export class ProbeResultFile {
@@ -92,4 +94,23 @@ export function readBuiltInNetwork(directory: string): PodPath | undefined {
   } catch {
     return undefined; // The file is missing, or a power cut has truncated it and the kubelet writes it again.
   }
+}
+
+/** The proxy's report of whether it enforces NetworkPolicies. */
+interface PolicyEnforcement {
+  /** Why it does not. */
+  readonly problem?: string | undefined;
+}
+
+/** Unlike a probe's result, this does not become stale, because the proxy's rules outlast its process. */
+export function writePolicyEnforcement(directory: string, report: PolicyEnforcement): void {
+  const file = join(directory, policyEnforcementFile);
+  const text = JSON.stringify(report);
+  if (text !== readUnlessMissing(file)) writeFileAtomic(file, text, { durable: false, directoryMode: 0o700 });
+}
+
+/** @returns undefined until the proxy has reported */
+export function readPolicyEnforcement(directory: string): PolicyEnforcement | undefined {
+  const text = readUnlessMissing(join(directory, policyEnforcementFile));
+  return text === '' ? undefined : JSON.parse(text);
 }

@@ -37,6 +37,8 @@ test('converts flags to a kubelet configuration', () => {
   assert.deepEqual(config.nodeLabels, { disk: 'ssd', empty: '' });
   assert.deepEqual(config.taints, [{ key: 'dedicated', value: 'gpu', effect: 'NoSchedule' }]);
   assert.equal(readConfig({ ...flags, podNetwork: 'host-routes' }).hostRoutes, true);
+  const { containerRuntimeEndpoint: _, ...withoutRuntime } = flags;
+  assert.deepEqual([readConfig(withoutRuntime).runtime, readConfig(withoutRuntime).isDefaultRuntime], ['auto', true]);
   const { runtime, criSocket } = readConfig({ ...flags, containerRuntimeEndpoint: 'unix:///run/crio/crio.sock' });
   assert.deepEqual([runtime, criSocket], ['cri', '/run/crio/crio.sock']);
 });

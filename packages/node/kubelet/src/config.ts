@@ -47,6 +47,10 @@ export interface KubeletConfig {
   readonly imageCatalog: string | undefined;
   readonly hostRoutes: boolean;
   readonly runtime: RuntimeKind;
+  /** Whether neither a flag nor the configuration file has chosen the runtime. */
+  readonly isDefaultRuntime?: boolean;
+  /** Whether pods start even if their `RuntimeDefault` seccomp profile or a NetworkPolicy cannot be enforced. */
+  readonly allowsWeakIsolation?: boolean;
   /** Socket of an external CRI runtime. */
   readonly criSocket: string;
   /** Parent cgroup of the pod cgroups. */
@@ -92,7 +96,7 @@ export interface GivenConfiguration {
 /** @throws ConfigError naming the invalid flag or configuration field */
 export function readConfig(flags: KubeletFlags, given: GivenConfiguration = {}): KubeletConfig {
   const { settings, effective, fields } = resolveSettings(flags, given);
-  const { runtime, criSocket } = runtimeAt(settings.containerRuntimeEndpoint);
+  const { runtime, criSocket } = runtimeAt(settings.containerRuntimeEndpoint || 'auto');
   for (const server of settings.clusterDNS)
     if (isIP(server) === 0) throw new ConfigError(`--cluster-dns: "${server}" is not an IP address`);
   if (flags.podNetwork !== 'loopback' && flags.podNetwork !== 'host-routes') {
@@ -135,6 +139,8 @@ export function readConfig(flags: KubeletFlags, given: GivenConfiguration = {}):
     dns: { servers: settings.clusterDNS, domain: settings.clusterDomain },
     imageDir: flags.imageDir === undefined ? join(rootDir, 'images') : realPath(flags.imageDir),
     hostPaths: hostPathRules(flags),
+    isDefaultRuntime: settings.containerRuntimeEndpoint === '',
+    allowsWeakIsolation: flags.allowWeakIsolation === true,
     sharedMachine: flags.sharedMachine === true,
     imageProxy: flags.imageProxy,
     probeResultsDir: flags.probeResultsDir,

@@ -19,6 +19,8 @@ export interface KubeletDeps {
   readonly nodeProbeResults?: (() => readonly NodeProbeResult[]) | undefined;
   /** False for a simulated node whose pods get no connections, so that a deleted pod has none to wait for. */
   readonly hasTraffic?: boolean | undefined;
+  /** Why this node does not enforce NetworkPolicies now, with the fix. Absent on a simulated node. */
+  readonly policyEnforcementProblem?: (() => Promise<string | undefined>) | undefined;
   readonly credentials?: NodeCredentials;
   readonly clock: Clock;
   readonly random: Random;

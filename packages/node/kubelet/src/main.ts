@@ -23,6 +23,7 @@ import { configKind } from './configuration/kubelet-configuration.js';
 import type { KubeletFlags } from './configuration/kubelet-flags.js';
 import { readConfigurationFile, withDropIns } from './configuration/read-file.js';
 import { flagTable } from './flag-table.js';
+import { policyEnforcementProblem } from './network/policy-enforcement.js';
 import { tracerOf } from './tracing/tracer-of.js';
 
 export const daemon = defineDaemon<KubeletFlags>({
@@ -58,8 +59,7 @@ export const daemon = defineDaemon<KubeletFlags>({
       .option(
         '--container-runtime-endpoint <endpoint>',
         'container runtime: builtin:// for the built-in one; process:// for plain host processes; ' +
-          'unix:///PATH for the CRI socket of containerd or CRI-O; auto for containerd if it serves CRI and has CNI plugins, otherwise builtin://',
-        'process://',
+          'unix:///PATH for the CRI socket of containerd or CRI-O; auto for containerd if it serves CRI and has CNI plugins, otherwise builtin:// (default: auto)',
       )
       .option('--cgroup-root <path>', 'parent cgroup of pods under containerd and CRI-O', '/')
       .option(
@@ -109,6 +109,12 @@ export const daemon = defineDaemon<KubeletFlags>({
     integerFlag(command, 'ended-logs-max-mib', 'maximum size in MiB of the logs of deleted containers; 0 keeps none', 256, {
       min: 0,
     });
+    booleanFlag(
+      command,
+      'allow-weak-isolation',
+      'start pods even if this node cannot enforce their RuntimeDefault seccomp profile or a NetworkPolicy',
+      false,
+    );
     booleanFlag(
       command,
       'shared-machine',
@@ -217,6 +223,7 @@ export const daemon = defineDaemon<KubeletFlags>({
       const kubelet = new Kubelet(config, {
         client,
         runtime,
+        policyEnforcementProblem: () => policyEnforcementProblem(runtime, config.probeResultsDir),
         credentials,
         clock,
         random,

@@ -5,9 +5,11 @@ import { ConfigError } from '@flotilla/process';
 import type { Housekeeping } from '@flotilla/runtimes';
 import { type ContainerRuntime, RuntimeError, runtimeDir, volumeAccess } from '@flotilla/runtimes';
 import type { Tracer } from '@flotilla/tracing';
+import { closeRootDir } from './close-root-dir.js';
 import type { KubeletConfig } from './config.js';
 import type { KubeletSettings } from './configuration/kubelet-configuration.js';
 import type { NodeCredentials } from './credentials/node-credentials.js';
+import { acceptWeakIsolation, nodeFeatures } from './pod-model/unsupported-fields.js';
 import { realPath } from './real-path.js';
 import { selectRuntime } from './runtime-choice.js';
 
@@ -38,6 +40,7 @@ export async function openRuntime(
     mkdirSync(rootDir, { recursive: true, mode: 0o750 });
     for (const directory of [rootDir, join(rootDir, 'volumes')]) volumeAccess.addOwnDirectory(realPath(directory));
     const runtime = await selectRuntime(config, clock, log);
+    closeRootDir(rootDir, log);
     if (runtime === 'cri') {
       const { openCri, recordRuntime } = await import('@flotilla/runtimes/cri');
       const { nodeName, nodeIp: hostIp, cgroupRoot, sandboxImage } = config;
@@ -57,7 +60,7 @@ export async function openRuntime(
         import('@flotilla/images'),
       ]);
       const hosts = registries === undefined ? {} : await readRegistryHosts(registries);
-      return await BuiltinRuntime.open({
+      const builtin = await BuiltinRuntime.open({
         ...options,
         collection: housekeeping.images,
         imageDir,
@@ -70,6 +73,8 @@ export async function openRuntime(
           ...(imageProxy !== undefined && { proxy: imageProxy }),
         },
       });
+      await refuseWeakDefault(builtin, config);
+      return builtin;
     }
 
     const { ProcessRuntime, builtInCatalog } = await import('@flotilla/runtimes/process');
@@ -82,6 +87,15 @@ export async function openRuntime(
       throw new ConfigError(`--root-dir: cannot write to ${rootDir}: ${code}; fix its permissions or choose another directory`);
     throw error;
   }
+}
+
+/** Without runc or crun, the built-in runtime is no security boundary, which only the owner may accept. */
+async function refuseWeakDefault(runtime: ContainerRuntime, config: KubeletConfig): Promise<void> {
+  if (!config.isDefaultRuntime || config.allowsWeakIsolation) return;
+  if ((await nodeFeatures(runtime)).seccomp) return;
+
+  await runtime.close();
+  throw new ConfigError(`cannot isolate pods, because neither runc nor crun works here; install one, ${acceptWeakIsolation}`);
 }
 
 function housekeepingOf(settings: KubeletSettings): Housekeeping {

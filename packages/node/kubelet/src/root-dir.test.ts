@@ -81,6 +81,17 @@ test('automatic runtime selection keeps the container runtime that the node used
   );
 });
 
+test('a kubelet that is given no runtime runs containers, but does not replace the plain processes of an earlier run', async (t) => {
+  const select = async (earlier?: string) => {
+    const rootDir = await scratch(t);
+    if (earlier !== undefined) await writeFile(join(rootDir, 'runtime'), earlier);
+    const config = { rootDir, runtime: 'auto', isDefaultRuntime: true, criSocket: join(rootDir, 'none.sock') } as const;
+    return selectRuntime(config, systemClock, silentLogger);
+  };
+  assert.equal(await select(), 'builtin');
+  await assert.rejects(select('process'), /set --container-runtime-endpoint/);
+});
+
 test("pods get systemd-resolved's upstream servers instead of its stub", async (t) => {
   const dir = await scratch(t);
   await writeFile(join(dir, 'stub'), 'nameserver 127.0.0.53\n');

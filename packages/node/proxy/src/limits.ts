@@ -67,6 +67,9 @@ export const affinityEntryCost = 25;
 /** nftables rules for one direction of one NetworkPolicy. More would delay the updates of all other policies. */
 export const policyRulesMax = 10_000;
 
+/** How soon the kubelet learns that NetworkPolicies are no longer enforced, or are again. */
+export const enforcementReportMs = 5_000;
+
 /** How often an event such as `NotEnforced` is repeated. Events expire, and `flotilla why` reports only recent ones. */
 export const notEnforcedRepeatMs = 600_000;
 

@@ -20,6 +20,7 @@ import { Avoidance } from './wiring/avoidance.js';
 import { cleanUp } from './wiring/clean-up.js';
 import { connectNode, openFirewall } from './wiring/node.js';
 import { openPodNetwork } from './wiring/pod-network.js';
+import { reportEnforcement } from './wiring/report-enforcement.js';
 import { serveStatus } from './wiring/serve-status.js';
 import { ServiceRules } from './wiring/service-rules.js';
 import { startSyncing, watchChanges } from './wiring/triggers.js';
@@ -99,6 +100,7 @@ async function run(options: Options & WireguardFlags, context: DaemonContext, di
   const node = await connectNode(options, context, discoversServiceRange);
   const watching = node.factory.run(signal); // The informers sync while the host's capabilities are checked.
   const firewall = await openFirewall(node);
+  const reporting = reportEnforcement(node, firewall);
   const avoidance = new Avoidance(node, wireguard !== undefined);
   const services = await ServiceRules.open(node, firewall, avoidance);
   const network = openPodNetwork(node, wireguard, services);
@@ -108,6 +110,7 @@ async function run(options: Options & WireguardFlags, context: DaemonContext, di
 
   await Promise.all([
     watching,
+    reporting,
     network.run(signal),
     node.optional.run(signal),
     firewall.run(signal),

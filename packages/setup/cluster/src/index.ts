@@ -10,7 +10,7 @@ export { type Target, targetOf } from './apply/target.js';
 export { backupFiles } from './backup-files.js';
 export { checkoutRoot, cliCommandName, defaultStateDir, flotillaCommand } from './checkout.js';
 export { openCluster } from './cluster-client.js';
-export { keptName } from './disks/layout.js';
+export { closeState, openPaths } from './disks/close-state.js';
 export { missingDisks, recordMounts, refuseMissingDisks } from './disks/missing-disks.js';
 export { type StateEntry, scratchDirectory, surveyState, volumesDisk } from './disks/survey.js';
 export { manifestErrors } from './manifests/manifest-errors.js';

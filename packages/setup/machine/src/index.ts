@@ -111,7 +111,7 @@ export {
   runChecks,
 } from './preflight/preflight.js';
 export { storeChecks } from './preflight/store-checks.js';
-export { wireguardAdvice } from './preflight/wireguard-checks.js';
+export { getsWireguard, refuseUnencryptedJoin } from './preflight/wireguard-checks.js';
 export { serveHostAgent } from './remote/agent-session.js';
 export { changeAddresses, chooseControlPlane, runOnControlPlane } from './remote/change-machines.js';
 export { createCluster } from './remote/create-cluster.js';

@@ -1,5 +1,6 @@
 export { runRenewal } from './certificate-renewal.js';
 export type { CheckContext, ProxyReport } from './checks/check.js';
+export { isolationProblem, networkPoliciesProblem } from './checks/confinement.js';
 export { type FirewallReport, firewallPreflight, inspectFirewall } from './checks/firewall/index.js';
 export {
   type Port,
@@ -13,6 +14,7 @@ export { startChecks } from './checks/index.js';
 export { tryProxy, vxlanProblem } from './checks/network-checks.js';
 export { automaticRuntime, detectNodeSetup, nodeSetup, withAddOnRuntime } from './checks/node-setup.js';
 export { checkRuncFixes, ensureOciRuntime } from './checks/oci-runtime.js';
+export { openVolumesProblem } from './checks/volumes-check.js';
 export { ComposeHost } from './compose/compose-host.js';
 export { ControlClient } from './control/control-client.js';
 export { lastLogLine, lastProblem } from './control/last-log-line.js';

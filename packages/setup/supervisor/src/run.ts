@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type Cancel, type Logger, onClockStep } from '@flotilla/base';
 import {
+  closeState,
   flotillaCommand,
   hasUnportableKeys,
   isMachine,
@@ -186,10 +187,11 @@ export async function runSupervisor(
 function checkDisks(state: StateDir, log: Logger): void {
   for (const path of [state.logs, state.data]) refuseDanglingLink(path);
   try {
+    closeState(state, (path, err) => log.error({ err, path }, 'failed to close a path to other users; run "chmod go=" on it'));
     recordMounts(state);
     for (const problem of missingDisks(state)) log.error({}, problem);
   } catch (err) {
-    log.warn({ err }, "failed to record the state directory's disks");
+    log.warn({ err }, "failed to check the state directory's disks");
   }
 }
 

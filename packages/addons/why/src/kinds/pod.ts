@@ -11,7 +11,7 @@ import { withAdviceToReplace } from '../pods/outdated-template.js';
 import { missingReferences } from '../pods/references.js';
 import { preparationProblems } from '../pods/resource-claims.js';
 import { schedulingProblems } from '../pods/scheduling.js';
-import { nodeShortageFix } from '../pods/start-advice.js';
+import { isolationFix, nodeShortageFix } from '../pods/start-advice.js';
 import { originalOf, pendingSubstitute } from '../pods/substitutes.js';
 import { unexplainedPod } from '../pods/unexplained.js';
 import { kubectlOn, listText } from '../text.js';
@@ -125,7 +125,7 @@ function notSetUp(view: View, pod: Persisted<Pod>): readonly Finding[] {
 }
 
 function setUpFix(pod: Pod, reason: string, message: string): string {
-  const ofNode = nodeShortageFix(pod, message);
+  const ofNode = nodeShortageFix(pod, message) ?? isolationFix(pod, message);
   if (ofNode !== undefined) return ofNode;
   if (message.includes('still being restored')) return 'Wait for the restore. "flotilla status" says what the volume waits for.';
   return /Mount|Volume/.test(reason)

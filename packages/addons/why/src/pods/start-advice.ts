@@ -31,10 +31,22 @@ export function nodeShortageFix({ spec }: Pod, message: string): string | undefi
   return undefined;
 }
 
+/** @returns undefined unless the message says that the pod's node cannot confine it */
+export function isolationFix({ spec }: Pod, message: string): string | undefined {
+  const [, what] = /cannot enforce (seccomp|NetworkPolic)/.exec(message) ?? [];
+  if (what === undefined) return undefined;
+
+  const program = what === 'seccomp' ? 'runc' : 'nftables';
+  const install = `Install ${program} on node ${spec.nodeName}, or what "flotilla doctor" names there, and restart Flotilla.`;
+  if (!message.includes('--allow-weak-isolation')) return install;
+  return `${install} To run such pods unprotected, use "flotilla up --allow-weak-isolation", or on machines "flotilla change settings --set kubeletArgs.allow-weak-isolation=true".`;
+}
+
 /** The advice for a container that could not be created or started, by the error of the kubelet or the runtime. */
 export function startFix(pod: Pod, message = ''): string {
   return (
     nodeShortageFix(pod, message) ??
+    isolationFix(pod, message) ??
     fixes.find(([pattern]) => pattern.test(message))?.[1] ??
     `The application has not run. If the error names a setting of the pod, correct it. Otherwise run "flotilla doctor" on node ${pod.spec.nodeName}.`
   );

@@ -31,6 +31,7 @@ import {
   dryRunReport,
   firewallCheck,
   generateToken,
+  getsWireguard,
   givenCidrs,
   initialNetwork,
   initialWireguard,
@@ -65,7 +66,6 @@ import {
   textAt,
   tokenTtlMs,
   valueAt,
-  wireguardAdvice,
   withDocument,
   withEarlierCredentials,
   withoutDefaults,
@@ -140,7 +140,7 @@ export const init = defineCommand<Flags>({
     booleanFlag(
       command,
       'wireguard',
-      'encrypt traffic between nodes, and allow nodes behind NAT (default: as last time, or false)',
+      'encrypt traffic between nodes, and allow nodes behind NAT (default: as last time, or true if the address is public and the kernel has it)',
     );
     listFlag(command, 'disable', disableFlagDescription);
     addKubeadmFlags(command, 'init');
@@ -153,7 +153,10 @@ export const init = defineCommand<Flags>({
 
     const before = state.load()?.machine;
     const options = readMachineOptions(flags, config.init, before?.host.name, before);
-    const planned = firstMachine(await withCidrs(flags, config, state), config, options, before);
+    const planned = await withDefaultWireguard(
+      firstMachine(await withCidrs(flags, config, state), config, options, before),
+      state,
+    );
     const own = machineMentions(flags, options);
     const shared = withDocument(sharedMentions(flags, planned, before), config, flags.config);
     const { machine: merged, kept } = keepSettings(planned, before, { ...own, set: [...shared, ...own.set] });
@@ -239,7 +242,6 @@ async function preflightChecks(
     ...machineChecks(state, machine, specs, dryRun, isFirst),
     await firewallCheck(machine, isJoining),
     ...storeChecks(state, machine, isFirst),
-    { name: 'PublicAddress', warning: true, problem: () => wireguardAdvice(machine, state.load() === undefined) },
   ];
 }
 
@@ -252,6 +254,16 @@ async function withCidrs(flags: Flags, config: KubeadmConfig, state: StateDir): 
   if (podSubnet !== usual.podSubnet || serviceSubnet !== usual.serviceSubnet)
     print(`[network] A default CIDR is in use, so pods get ${podSubnet} and Services ${serviceSubnet}`);
   return { ...flags, podNetworkCidr: podSubnet, serviceCidr: serviceSubnet };
+}
+
+/** Turns WireGuard on in a new cluster whose owner has not chosen. A restored cluster keeps the network of its backup. */
+async function withDefaultWireguard(machine: Machine, state: StateDir): Promise<Machine> {
+  const isUndecided = machine.settings.wireguard === undefined && state.load() === undefined && !hasPreparedRestore(state);
+  if (!isUndecided || !(await getsWireguard(machine))) return machine;
+
+  print(`[network] ${machine.host.address} is public, so WireGuard will encrypt the traffic to machines that join, on 51820/UDP`);
+  const wireguard = initialWireguard(true, undefined, systemClock.wallMs(), machine.bindPort);
+  return { ...machine, settings: { ...machine.settings, ...(wireguard && { wireguard }) } };
 }
 
 function firstMachine(flags: Flags, config: KubeadmConfig, options: MachineOptions, before: Machine | undefined): Machine {

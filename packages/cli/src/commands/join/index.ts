@@ -37,6 +37,7 @@ import {
   readMachineOptions,
   refuseOtherCluster,
   refuseTakenName,
+  refuseUnencryptedJoin,
   retrySettings,
   runChecks,
   runSteps,
@@ -44,7 +45,6 @@ import {
   textAt,
   valueAt,
   waitForWireguard,
-  wireguardAdvice,
   withClient,
 } from '@flotilla/machine';
 import { ConfigError, listFlag, systemClock } from '@flotilla/process';
@@ -157,8 +157,9 @@ export const join = defineCommand<Flags>({
         await firewallCheck(machine, state.load() === undefined),
         ...storeChecks(state, machine, isFirst),
         joinVersionCheck(client, machine),
-        { name: 'PublicAddress', warning: true, problem: () => wireguardAdvice(machine, isFirst) },
       ]);
+      // Not a preflight check, which a script may skip. A member may still join again, to repair itself.
+      if (earlier === undefined || earlier.isRetired === true) await refuseUnencryptedJoin(client, machine);
 
       if (dryRun) {
         print(dryRunReport(state, specs));

@@ -41,6 +41,7 @@ export interface UpFlags {
   readonly controlPlaneCidr?: string;
   readonly registries?: string;
   readonly tracingEndpoint?: string;
+  readonly allowWeakIsolation?: boolean;
   readonly componentArg?: readonly string[];
   readonly timeout?: string;
 }
@@ -75,6 +76,8 @@ export interface UpOptions {
 }
 
 type HostKind = 'namespaces' | 'loopback';
+
+export const weakIsolationArg = 'kubelet:--allow-weak-isolation=true';
 
 const controlPlanesMax = 7;
 const nodesMax = 200;
@@ -125,6 +128,11 @@ export function addUpOptions(command: Command): void {
       '--tracing-endpoint <host:port>',
       'an OpenTelemetry collector, such as Jaeger, that receives the traces of all requests and pod starts, or none',
     )
+    .option(
+      '--allow-weak-isolation',
+      'start pods even if their seccomp profile RuntimeDefault or a NetworkPolicy cannot be enforced',
+    )
+    .option('--no-allow-weak-isolation', 'do not start such pods, as after --allow-weak-isolation')
     .option(
       '--component-arg <component:flag>',
       'an additional flag for every process of a component: controller-manager:--v=4, or none',
@@ -205,6 +213,7 @@ export function readUpOptions(flags: UpFlags, instance?: Instance): UpOptions {
     extraArgs: readExtraArgs(
       [
         ...(isOff(given.registries) ? [] : [`kubelet:--registries=${readableFile(given.registries)}`]),
+        ...(given.allowWeakIsolation ? [weakIsolationArg] : []),
         ...(given.componentArg ?? []).filter((text) => !isOff(text)),
       ],
       '--component-arg',

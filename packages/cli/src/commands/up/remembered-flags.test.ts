@@ -44,6 +44,7 @@ test('up without flags recreates the same cluster from its topology and processe
     ['--hosts=loopback', '--api-port=7443', '--stats-port=9000'],
     ['--control-plane-cidr=127.77.2.0/23', '--control-planes=1', '--cluster-cidr=127.78.0.0/16'],
     ['--etcd-servers=https://a:2379', `--etcd-cafile=${file}`, '--control-planes=2', '--tracing-endpoint=localhost:4317'],
+    ['--allow-weak-isolation', '--component-arg=kubelet:--v=4'],
     [`--registries=${file}`, '--component-arg=kubelet:--max-pods=9', '--component-arg=proxy:--proxy-mode=userspace'],
   ]) {
     const saved = savedBy(read(args));
@@ -102,4 +103,12 @@ test('the port forwarder keeps the flags that an earlier release saved for doors
   );
   const upgraded = savedBy(read([], { ...saved, specs }));
   assert.equal(upgraded.specs.find(({ name }) => name === 'port-forwarder')?.args.at(-1), '--v=4');
+});
+
+test('weak isolation stays accepted until it is refused again, whatever other flags change', () => {
+  const first = read(['--allow-weak-isolation']);
+  const saved = { ...savedBy(first), up: { extraArgs: first.extraArgs } };
+  assert.deepEqual(read(['--component-arg=none'], saved).extraArgs, { kubelet: ['--allow-weak-isolation=true'] });
+  assert.deepEqual(read(['--no-allow-weak-isolation'], saved).extraArgs, {});
+  assert.deepEqual(read([]).extraArgs, {});
 });

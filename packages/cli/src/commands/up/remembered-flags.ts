@@ -7,7 +7,7 @@ import {
   type SavedCluster,
   type StateDir,
 } from '@flotilla/cluster';
-import type { UpFlags } from './options.js';
+import { type UpFlags, weakIsolationArg } from './options.js';
 import { processesOf } from './processes.js';
 import { dashboardPortOffset } from './slots.js';
 
@@ -100,7 +100,8 @@ function componentFlags(extraArgs: ExtraArgs): Remembered {
   const registries = all.find((text) => text.startsWith(`kubelet:${registriesFlag}`));
   return {
     registries: registries?.slice(`kubelet:${registriesFlag}`.length),
-    componentArg: all.filter((text) => text !== registries),
+    allowWeakIsolation: all.includes(weakIsolationArg) || undefined,
+    componentArg: all.filter((text) => text !== registries && text !== weakIsolationArg),
   };
 }
 

@@ -24,7 +24,7 @@ export function unappliedFlagsWarning(wanted: UpOptions, running: UpOptions): st
     '--stats-port': options.statsPort,
     'the dashboard flags': options.dashboardPort,
     'the registry flags': options.registryPort,
-    '--component-arg or --registries': options.extraArgs,
+    '--component-arg, --registries or --allow-weak-isolation': options.extraArgs,
     '--tracing-endpoint': options.loopbackCluster.tracingEndpoint,
     'the etcd flags': options.loopbackCluster.externalStore,
   });

@@ -1,10 +1,10 @@
 import { accessSync, constants, mkdirSync } from 'node:fs';
 import { readdir, rename, rm, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
-import { errorMessage, hasCode, type Logger } from '@flotilla/base';
+import { errorMessage, hasCode, ignoreCodes, type Logger } from '@flotilla/base';
 import { StoreError } from '@flotilla/mvcc';
 import { ConfigError } from '@flotilla/process';
-import { pathExists } from '@flotilla/system';
+import { closeToOthers, pathExists } from '@flotilla/system';
 import { Level } from 'level';
 import { pageBytes, pageEntriesMax, reopenBytesMin } from '../limits.js';
 import { findAbandonedTables, type TableFile } from './abandoned-tables.js';
@@ -39,6 +39,7 @@ export async function openDatabase(dataDir: string, log: Logger): Promise<Databa
       );
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     accessSync(folder, constants.R_OK | constants.W_OK | constants.X_OK);
+    closeMember(dataDir);
   } catch (error) {
     if (error instanceof ConfigError) throw error;
     throw new ConfigError(`cannot access data directory: ${errorMessage(error)}`);
@@ -190,5 +191,15 @@ class LevelDatabase implements Database {
 
   close(): Promise<void> {
     return this.#level.close();
+  }
+}
+
+/** A copy may have lost its modes. The data directory keeps its own, because it may have other uses. */
+function closeMember(dataDir: string): void {
+  try {
+    closeToOthers(join(dataDir, 'member'));
+  } catch (error) {
+    // Another user owns the directory and has shared it with the store's, as a Kubernetes fsGroup does.
+    ignoreCodes('EPERM', 'EROFS')(error);
   }
 }

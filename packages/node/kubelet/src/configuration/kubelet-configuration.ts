@@ -34,7 +34,7 @@ export const kubeletConfiguration = {
   maxPods: integer(110, positive),
   podsPerCore: integer(0, count),
   crashLoopBackOff: { maxContainerRestartPeriod: duration('5m0s') },
-  containerRuntimeEndpoint: text('process://'),
+  containerRuntimeEndpoint: text(''),
   cgroupRoot: text('/'),
   podLogsDir: text(''),
   podPidsLimit: integer(-1, { min: -1 }),

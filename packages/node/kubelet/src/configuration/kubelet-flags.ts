@@ -19,7 +19,7 @@ export interface KubeletFlags extends CheckpointFlags {
   readonly tlsPrivateKeyFile?: string;
   readonly clientCaFile?: string;
   readonly rootDir: string;
-  readonly containerRuntimeEndpoint: string;
+  readonly containerRuntimeEndpoint?: string;
   readonly cgroupRoot: string;
   readonly podInfraContainerImage: string;
   readonly nodeLabels: readonly string[];
@@ -31,6 +31,7 @@ export interface KubeletFlags extends CheckpointFlags {
   readonly clusterDns: readonly string[];
   readonly clusterDomain: string;
   readonly sharedMachine?: boolean;
+  readonly allowWeakIsolation?: boolean;
   readonly defaultReservedMemory?: string;
   readonly privateHostPaths?: readonly string[];
   readonly sharedHostPaths?: readonly string[];

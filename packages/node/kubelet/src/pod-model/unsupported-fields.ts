@@ -1,5 +1,5 @@
 import { type Container, isRecord, type Pod } from '@flotilla/api';
-import type { ContainerRuntime, RuntimeFeatures } from '@flotilla/runtimes';
+import type { ContainerRuntime, ContainerSecurity, RuntimeFeatures } from '@flotilla/runtimes';
 import type { AdmissionRejection } from './admission.js';
 
 // Decides how to handle a pod whose fields this node cannot apply. `pod-fields.test.ts` classifies
@@ -50,11 +50,24 @@ export function sandboxProblem({ spec }: Pod, features: NodeFeatures): string | 
   return undefined;
 }
 
+/** Ends the message for a pod that does not start because its node cannot confine it. */
+export const acceptWeakIsolation = "or accept the lack with the kubelet's flag --allow-weak-isolation";
+
+/** Why a container with the seccomp profile `RuntimeDefault` would run without a filter. */
+export function defaultSeccompProblem({ seccomp, privileged }: ContainerSecurity, features: NodeFeatures): string | undefined {
+  // No runtime filters a privileged container.
+  if (seccomp.type !== 'RuntimeDefault' || privileged || features.seccomp) return undefined;
+  const fix = features.isolation
+    ? 'install runc or crun, or what "flotilla doctor" names, and restart Flotilla on this node'
+    : 'install iproute2 and runc, and switch to containers as "flotilla doctor" says';
+  return `cannot enforce seccomp profile "RuntimeDefault": this node's runtime has no seccomp support; ${fix}, ${acceptWeakIsolation}`;
+}
+
 /** Why the container is not created. It waits with `CreateContainerConfigError`. */
 export function containerProblem(pod: Pod, container: Container, features: NodeFeatures): string | undefined {
   const seccomp = container.securityContext?.seccompProfile ?? pod.spec.securityContext?.seccompProfile;
   if (seccomp?.type === 'Localhost' && !features.seccomp)
-    return `cannot enforce seccomp profile "${seccomp.localhostProfile}": this node's runtime has no seccomp support; ${seeDoctor}`;
+    return `cannot enforce seccomp profile "${seccomp.localhostProfile}": this node's runtime has no seccomp support; install runc or crun, and ${seeDoctor}`;
   const recursive = container.volumeMounts?.find(({ recursiveReadOnly }) => recursiveReadOnly === 'Enabled');
   if (recursive !== undefined && !features.recursiveReadOnlyMounts)
     return `volume "${recursive.name}" requested recursive read-only mode, but it is not supported by the runtime; use IfPossible to run without it`;

@@ -22,7 +22,7 @@ import { podText, podUid, specHashOf } from '../pod-model/pod-state.js';
 import { type CachedRead, uncachedRead } from '../pod-model/recall.js';
 import { type CgroupSettings, containerResources } from '../pod-model/resources.js';
 import { StartError } from '../pod-model/start-error.js';
-import { containerProblem, ignoredFields, type NodeFeatures } from '../pod-model/unsupported-fields.js';
+import { containerProblem, defaultSeccompProblem, ignoredFields, type NodeFeatures } from '../pod-model/unsupported-fields.js';
 import { containerSecurity } from './security.js';
 
 export interface ContainerStarterOptions {
@@ -36,6 +36,8 @@ export interface ContainerStarterOptions {
   readonly hostIps?: (() => readonly string[]) | undefined;
   /** If true, containers without a seccomp profile get `RuntimeDefault`. */
   readonly seccompDefault: boolean;
+  /** If true, a container whose `RuntimeDefault` profile cannot be enforced runs without it. */
+  readonly allowsWeakIsolation?: boolean | undefined;
   readonly cgroups?: CgroupSettings;
   nodeAllocatable(): Readonly<Record<string, string>>;
   /** Resolves when no backup is copying the pod's volumes. */
@@ -147,6 +149,10 @@ export class ContainerStarter {
     const { sandbox, attempt, features = {} } = place;
     const problem = containerProblem(pod, container, features);
     if (problem !== undefined) throw new Error(problem);
+    const security = containerSecurity(pod, container, this.#options.seccompDefault);
+    const unfiltered = this.#options.allowsWeakIsolation ? undefined : defaultSeccompProblem(security, features);
+    if (unfiltered !== undefined) throw new Error(unfiltered);
+
     const warn = (message: string) => this.#options.events.record(pod, 'Warning', 'FieldNotApplied', message, container.name);
     for (const message of ignoredFields(pod, container, features)) warn(message);
 
@@ -171,7 +177,6 @@ export class ContainerStarter {
     const fromPlugins = await this.#options.devices?.prepare(pod, container);
     const envs = [...(fromPlugins?.envs ?? []), ...own];
 
-    const security = containerSecurity(pod, container, this.#options.seccompDefault);
     const groups = [...security.supplementalGroups, ...(this.#options.volumeGroups?.(pod) ?? [])];
     const targetId = await this.#targetOf(pod, container);
     const values = new Map(envs.map(({ name, value }) => [name, value]));

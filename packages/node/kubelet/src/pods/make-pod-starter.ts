@@ -27,6 +27,7 @@ import { ApiConfigSource } from './api-config-source.js';
 import { ContainerStarter } from './container-starter.js';
 import { kubeletMounts } from './kubelet-mounts.js';
 import { PodStarter } from './pod-starter.js';
+import { type PolicyGateDeps, unenforcedPolicyProblem } from './policy-gate.js';
 import { serviceEnv } from './service-environment.js';
 import type { StartInputs } from './start-inputs.js';
 
@@ -52,6 +53,7 @@ export interface PodStarterParts {
   readonly signal: AbortSignal;
   untilStartable(pod: Pod): Promise<void>;
   networkProblem(): string | undefined;
+  readonly policyEnforcementProblem: PolicyGateDeps['enforcementProblem'] | undefined;
   services(): readonly Service[];
   nodeAllocatable(): Readonly<Record<string, string>>;
 }
@@ -78,6 +80,7 @@ export function createPodStarter({
   signal,
   untilStartable,
   networkProblem,
+  policyEnforcementProblem,
   services,
   nodeAllocatable,
 }: PodStarterParts) {
@@ -143,6 +146,7 @@ export function createPodStarter({
     nodeAllocatable,
     cgroups,
     seccompDefault: settings.seccompDefault,
+    allowsWeakIsolation: config.allowsWeakIsolation,
     untilStartable,
     serviceEnv: (pod) => serviceEnv(services(), pod),
     mounts: async (pod, container, place) => [
@@ -152,6 +156,18 @@ export function createPodStarter({
     volumeGroups: (pod) => volumes.groupsOf(pod),
     logPath: (pod, container, attempt) => logs.fileOf(pod, container, attempt),
   });
+
+  const policyGate: PolicyGateDeps = {
+    enforcementProblem: async () => (config.allowsWeakIsolation ? undefined : policyEnforcementProblem?.()),
+    async policiesIn(namespace) {
+      const list = client.resource(resourceTypes.networkPolicies).list({ namespace, signal });
+      const { items } = await apiWait.orElse(list, () => {
+        throw new Error('the API does not respond');
+      });
+      return items;
+    },
+    recall: inputs.duringOutage,
+  };
 
   const backoff = new RestartBackoff(clock, {
     ...crashLoopBackoff,
@@ -169,6 +185,7 @@ export function createPodStarter({
     countStart,
     resourceClaims: devices.claims,
     networkProblem,
+    policyProblem: (pod) => unenforcedPolicyProblem(pod, policyGate),
     cgroups,
     node: { nodeName, hostIp, dns, resolvConf },
     runtimeHandler: async (pod) => {

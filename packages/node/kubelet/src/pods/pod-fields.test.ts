@@ -133,3 +133,33 @@ test('rejections and warnings for unsupported pod fields are reported to the API
     ['Not applying runAsUser'],
   );
 });
+
+test('a pod that its node cannot confine waits until the owner accepts that, and no other pod does', {
+  timeout: 60_000,
+}, async (t) => {
+  const node = await testNode(t);
+  const stop = await node.start();
+  await until(() => node.node() !== undefined);
+  node.assignRange('127.61.9.0/24');
+  const containers = [{ name: 'c', image: 'shell', command: ['/bin/sleep', '600'] }];
+  const runs = (name: string) => node.untilPod(name, ({ status }) => status?.phase === 'Running');
+  const hasEvent = (text: RegExp) => node.api.storage.list(kinds.events).some(({ message = '' }) => text.test(message));
+
+  node.addPod('filtered', { containers, securityContext: { seccompProfile: { type: 'RuntimeDefault' } } });
+  node.addPod('earlier', { containers });
+  await runs('earlier');
+  await until(() => hasEvent(/cannot enforce seccomp profile "RuntimeDefault".*install.* runc/));
+
+  const metadata = { namespace: 'default', name: 'closed' };
+  const policy = { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', metadata, spec: { podSelector: {} } } as const;
+  await node.api.client().resource(kinds.networkPolicies).create(policy);
+  node.addPod('selected', { containers });
+  await until(() => hasEvent(/cannot enforce NetworkPolicy "closed".*install.* nftables/));
+  const phases = () =>
+    node.api.storage.list(kinds.pods).map(({ metadata, status }) => `${metadata.name} ${status?.phase === 'Running'}`);
+  assert.deepEqual(phases().sort(), ['earlier true', 'filtered false', 'selected false']);
+
+  await stop();
+  await node.start({ allowsWeakIsolation: true });
+  await Promise.all(['filtered', 'selected'].map(runs));
+});

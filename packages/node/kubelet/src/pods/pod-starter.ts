@@ -34,6 +34,8 @@ export interface PodStarterDeps {
   readonly cgroups: CgroupSettings;
   /** Why the pod network is not ready; undefined if it is. */
   networkProblem(): string | undefined;
+  /** Why the pod must not start, if a NetworkPolicy selects it that this node does not enforce. */
+  policyProblem?(pod: Pod): Promise<string | undefined>;
   /** The runtime handler of the pod's RuntimeClass. */
   runtimeHandler(pod: Pod): Promise<string>;
 }
@@ -156,7 +158,7 @@ export class PodStarter {
     const { runtime, node, volumes, runtimeHandler } = this.#deps;
     try {
       const handler = await runtimeHandler(pod);
-      const problem = sandboxProblem(pod, await nodeFeatures(runtime, handler));
+      const problem = sandboxProblem(pod, await nodeFeatures(runtime, handler)) ?? (await this.#deps.policyProblem?.(pod));
       if (problem !== undefined) throw new Error(problem);
       return await runtime.runPodSandbox({
         ...sandboxConfig(pod, node, volumes.logDir(pod), handler, (message, reason = 'DNSConfigForming') =>

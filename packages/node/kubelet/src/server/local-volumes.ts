@@ -24,7 +24,8 @@ export function addLocalVolumeRoutes(app: FastifyInstance, rootDir: string): voi
         await rm(receiptOf(rootDir, name), { force: true });
         await removeTree(path);
       } else {
-        await mkdir(path, { recursive: true });
+        // The mode also applies to a missing parent, which alone keeps the machine's other users out.
+        await mkdir(path, { recursive: true, mode: 0o700 });
         // Make the directory writable for everyone regardless of the umask, because pods run as different
         // users.
         await chmod(path, 0o777);

@@ -14,6 +14,7 @@ import { kubeletConfiguration } from '../configuration/kubelet-configuration.js'
 import { resolveConfiguration } from '../configuration/resolve.js';
 import { Kubelet } from '../kubelet.js';
 import { defaultArchivedLogLimits } from '../limits.js';
+import { policyEnforcementProblem } from '../network/policy-enforcement.js';
 import { openRuntime } from '../open-runtime.js';
 import { stopPods } from '../stop-pods.js';
 import { type NodeObjects, nodeName, nodeObjects } from './node-objects.js';
@@ -116,12 +117,14 @@ export async function testNode(
         ...overrides,
         ...changes,
       };
+      const runtime = await openRuntime(config, { clock: systemClock, log: silentLogger });
       kubelet = new Kubelet(config, {
         client,
-        runtime: await openRuntime(config, { clock: systemClock, log: silentLogger }),
+        runtime,
         clock: systemClock,
         random: systemRandom,
         log: silentLogger,
+        policyEnforcementProblem: () => policyEnforcementProblem(runtime, config.probeResultsDir),
         metrics: createMetrics(),
         signal,
         hostShutdown: hostShutdown.signal,

@@ -91,6 +91,7 @@ export function createWorkers(context: KubeletContext, parts: WorkerParts): PodW
     countStart: podStartCounter(metrics),
     signal,
     networkProblem: () => parts.monitor.networkProblem,
+    policyEnforcementProblem: context.policyEnforcementProblem,
     untilStartable: (pod) => parts.backupHolds.untilStartable(pod),
     services,
     nodeAllocatable: () => parts.agent.allocatable,

@@ -84,7 +84,7 @@ function missingPlugins(binDirs: readonly string[]): readonly string[] {
 }
 
 /** @returns the name of a network add-on's configuration file, if there is one */
-async function addOnConfig(confDir: string): Promise<string | undefined> {
+export async function addOnConfig(confDir: string): Promise<string | undefined> {
   return (await configsIn(confDir)).find((name) => !ownPattern.test(name) && !singleHostPattern.test(name));
 }
 

@@ -12,9 +12,6 @@ export interface Layout {
   readonly isCommon?: boolean;
 }
 
-/** Where `flotilla reset` leaves the volumes that it may not delete. */
-export const keptName = 'kept-volumes';
-
 /**
  * Builds a pattern for file names. It also matches the temporary file that an interrupted write leaves.
  * @param lines of names, in which `*` stands for any text, `?` for a letter or digit, and `#` for a number

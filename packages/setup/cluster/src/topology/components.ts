@@ -337,7 +337,7 @@ export function kubelet({ cluster, paths, podNetwork, runtime, member }: Plan, h
     `--client-ca-file=${cert(paths, certificateNames.ca)}`,
     `--root-dir=${podsRootDir}`,
     ...(runtime === 'process'
-      ? [`--pod-network=${podNetwork}`]
+      ? ['--container-runtime-endpoint=process://', `--pod-network=${podNetwork}`]
       : [
           `--container-runtime-endpoint=${runtime === 'builtin' ? 'builtin://' : runtime}`,
           `--image-dir=${join(paths.data, 'images')}`,

@@ -59,7 +59,7 @@ export interface ClusterSettings {
    * `hasNodeLoadBalancer` gives the effective value.
    */
   readonly nodeLoadBalancer?: boolean;
-  /** Absent in a cluster that has never used WireGuard. */
+  /** Absent until WireGuard is turned on or declined. */
   readonly wireguard?: WireguardSettings;
   /** Absent in a cluster of an earlier release, until `flotilla change network`. */
   readonly network?: NetworkSettings;

@@ -167,6 +167,7 @@ export function infoKubeconfig({ controlPlaneEndpoint }: ClusterSettings, pki: s
 export async function allowNodesToJoin(client: ApiClient, settings: ClusterSettings, pki: string): Promise<void> {
   for (const object of readManifests(join(manifests, 'joining.yaml'))) await createOrReplace(client, object);
   await allowProxyCertificates(client);
+  await allowAddressLookup(client);
   const kubeconfig = infoKubeconfig(settings, pki);
   await updateSignedConfig(client, pki, () => ({ kubeconfig }));
   await applyObject(client, { apiVersion: 'v1', kind: 'ConfigMap', metadata: infoMap, data: { kubeconfig } } as ConfigMap);
@@ -177,6 +178,11 @@ export async function allowNodesToJoin(client: ApiClient, settings: ClusterSetti
 /** Lets nodes request their proxies' client certificates. */
 export async function allowProxyCertificates(client: ApiClient): Promise<void> {
   for (const object of readManifests(join(manifests, 'proxy-identity.yaml'))) await createOrReplace(client, object);
+}
+
+/** Lets a joining machine read the control planes' addresses. */
+export async function allowAddressLookup(client: ApiClient): Promise<void> {
+  for (const object of readManifests(join(manifests, 'api-server-addresses.yaml'))) await createOrReplace(client, object);
 }
 
 /** @throws ConfigError if the cluster was not created by `init` */

@@ -33,3 +33,11 @@ test('neither a repeated init nor a damaged setting turns WireGuard off', () => 
   assert.throws(() => initialWireguard(true, machineWith(undefined), 2_000), /flotilla change wireguard on/);
   for (const text of ['', 'true', 'off']) assert.throws(() => parseWireguardSettings(text), /is damaged/);
 });
+
+test('only an explicit --wireguard=false is recorded as declined, also in a cluster that exists', () => {
+  const declined = { enabled: false, revision: 1_000, apiPort: 6_443 };
+  assert.deepEqual(initialWireguard(false, undefined, 1_000), declined);
+  assert.deepEqual(initialWireguard(false, machineWith(undefined), 1_000), declined);
+  assert.deepEqual(initialWireguard(undefined, machineWith(declined), 2_000), declined);
+  assert.equal(initialWireguard(undefined, undefined, 1_000), undefined);
+});

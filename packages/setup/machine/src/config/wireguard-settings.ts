@@ -36,7 +36,7 @@ export function wireguardSettingsText({ enabled, revision, apiPort, mtu }: Wireg
 }
 
 /**
- * The settings for `init --wireguard`. A repeated `init` keeps the earlier ones.
+ * The settings for `init --wireguard`. A repeated `init` keeps the earlier ones. `--wireguard=false` is recorded as the owner's choice.
  * @throws ConfigError if the flag would change a cluster that exists, whose machines must be checked first
  */
 export function initialWireguard(
@@ -45,7 +45,8 @@ export function initialWireguard(
   nowMs: number,
   apiPort = 6_443,
 ): WireguardSettings | undefined {
-  if (before === undefined) return flag === true ? { enabled: true, revision: Math.floor(nowMs), apiPort } : undefined;
+  const chosen = flag === undefined ? undefined : { enabled: flag, revision: Math.floor(nowMs), apiPort };
+  if (before === undefined) return chosen;
 
   const { wireguard } = before.settings;
   const isEnabled = wireguard?.enabled ?? false;
@@ -54,6 +55,7 @@ export function initialWireguard(
       `--wireguard cannot change a cluster that exists; run "flotilla change wireguard ${flag ? 'on' : 'off'}"`,
     );
 
-  if (wireguard === undefined || wireguard.apiPort === apiPort) return wireguard;
+  if (wireguard === undefined) return chosen;
+  if (wireguard.apiPort === apiPort) return wireguard;
   return { ...wireguard, apiPort, revision: wireguard.revision + 1 };
 }

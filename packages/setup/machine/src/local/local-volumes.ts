@@ -2,7 +2,8 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { ignoreCodes } from '@flotilla/base';
 import type { StateDir } from '@flotilla/cluster';
-import { keptName, surveyState, volumesDisk } from '@flotilla/cluster';
+import { surveyState, volumesDisk } from '@flotilla/cluster';
+import { keptName } from '@flotilla/system';
 
 /** The paths in a directory, or none if it is missing. A directory that cannot be read is an error. */
 export function entries(path: string): readonly string[] {

@@ -14,6 +14,7 @@ import { ConfigError } from '@flotilla/process';
 import { automaticRuntime, ControlClient, installCommand, isInstalled, isRoot, namespacesProblem } from '@flotilla/supervisor';
 import { ipv6Problem } from '@flotilla/system';
 import { cidrProblem } from './cidr-checks.js';
+import { confinementChecks } from './confinement-checks.js';
 import { ownersFilesInStore } from './owners-files.js';
 import { portHolder } from './port-owner.js';
 import { wireguardProblem } from './wireguard-checks.js';
@@ -150,6 +151,7 @@ export function machineChecks(
     { name: 'CIDRs', warning: !isNew, problem: () => cidrProblem(machine.settings, isFirst && isNew) },
     { name: 'FileContent--proc-sys-net-ipv4-ip_forward', problem: () => (dryRun ? undefined : allowForwarding()) },
     { name: 'ContainerRuntime', problem: () => runtimeProblem(runtime) },
+    ...confinementChecks(state, machine, specs, isNew),
     ...portChecks(state, listeningHere),
   ];
 }

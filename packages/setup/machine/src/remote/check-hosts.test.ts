@@ -20,7 +20,7 @@ const noFirewall: FirewallReport = {
 };
 
 function cluster(network: object = {}, members: readonly string[] = []) {
-  const hosts = names.map((name, i) => ({ name, address: `192.0.2.${i + 1}` }));
+  const hosts = names.map((name, i) => ({ name, address: `10.0.0.${i + 1}` }));
   const spec = { hosts, network, roleGroups: { 'control-plane': ['cp1', 'cp2'], worker: ['cp2', 'n1'] } };
   const file = parseClusterFile(JSON.stringify({ kind: 'Cluster', spec }), 'cluster.yaml');
   const states = [...file.controlPlanes, ...file.nodes].map(
@@ -75,7 +75,7 @@ test('hosts pass if only traffic that the cluster does not use is blocked', asyn
 test('one run names every host with a dropped or rejected port', async () => {
   for (const failure of ['unreachable', 'closed'] as const) {
     const text = await problems({ blocks: /cp1>cp2 2380|>n1 8472/, failure });
-    assert.match(text, /^cp2 error: cp1 \(192.0.2.1\) cannot reach 2380\/tcp at 192.0.2.2.*provider's firewall/);
+    assert.match(text, /^cp2 error: cp1 \(10.0.0.1\) cannot reach 2380\/tcp at 10.0.0.2.*provider's firewall/);
     assert.match(text, /^n1 error: cp1 .*, cp2 .* cannot reach 8472\/udp/m);
   }
 });
@@ -98,7 +98,7 @@ test("blocked forwarding fails with a command that admits the file's addresses",
     fix: `allow ${sources}`,
     certainlyBlocks: { ports: [], forwarding: true },
   });
-  assert.match(await problems({ n1: { firewall } }), /^n1 error: .*Run this on n1:\s+allow 192.0.2.1,192.0.2.2,192.0.2.3\n$/);
+  assert.match(await problems({ n1: { firewall } }), /^n1 error: .*Run this on n1:\s+allow 10.0.0.1,10.0.0.2,10.0.0.3\n$/);
 });
 
 test("a host's own checks and its clock are reported with its name", async () => {
@@ -122,7 +122,7 @@ test('a host that has joined differently than the file says is a conflict', () =
   assert.equal(conflicts({}), '');
   assert.match(conflicts({ controlPlane: true }), /^n1: is a control plane, but/);
   assert.match(conflicts({ host: { name: 'other' } }), /^n1: has joined as "other"/);
-  assert.match(conflicts({ host: { name: 'n1', address: '192.0.2.9' } }), /change address 192.0.2.3/);
+  assert.match(conflicts({ host: { name: 'n1', address: '10.0.0.9' } }), /change address 10.0.0.3/);
   assert.match(conflicts({ settings: { controlPlaneEndpoint: 'else:6443' } }), /^n1: belongs to the cluster at else/);
 });
 
@@ -140,7 +140,7 @@ test('a cluster differs from its file until every member votes and every Node ca
       .join();
   };
   assert.equal(found({}), '');
-  assert.equal(found({}, { 'flotilla.local/store-learners': '=192.0.2.2' }), 'cp2 join');
+  assert.equal(found({}, { 'flotilla.local/store-learners': '=10.0.0.2' }), 'cp2 join');
   assert.equal(found({}, { 'flotilla.local/store-member': 'cp2' }), 'cp2 wait');
   assert.equal(found({ metadata: { name: 'cp2' } }), 'cp2 join');
   assert.equal(found({ status: {} }), 'cp2 wait');

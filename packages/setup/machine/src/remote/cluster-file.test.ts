@@ -4,6 +4,7 @@ import { readSettings } from '../config/cluster-settings.js';
 import { parseConfig } from '../config/config-file.js';
 import { parseClusterFile } from './cluster-file.js';
 import { endpointFlags } from './init-plan.js';
+import { wireguardOfNewCluster } from './planned-settings.js';
 import { featuresOf } from './prepare-host.js';
 import { sampleConfig } from './sample-config.js';
 import { forWorkstation } from './workstation-kubeconfig.js';
@@ -121,8 +122,20 @@ test("control planes get the programs for backups, and every node gets WireGuard
     const file = parseClusterFile(text, 'f');
     return [...file.controlPlanes, ...file.nodes].map((host) => featuresOf(file, host));
   };
-  assert.deepEqual(features(sampleConfig('a')), [['backups'], []]);
-  assert.deepEqual(features(sampleConfig('a').replace('# wireguard', 'wireguard')), [['backups', 'wireguard'], ['wireguard']]);
+  const inPrivate = sampleConfig('a').replaceAll('192.0.2.', '10.0.0.');
+  assert.deepEqual(features(inPrivate), [['backups'], []]);
+  assert.deepEqual(features(inPrivate.replace('# wireguard', 'wireguard')), [['backups', 'wireguard'], ['wireguard']]);
+  assert.deepEqual(features(text.replaceAll('10.0.0.', '203.0.113.')), [['backups', 'wireguard'], ['wireguard'], ['wireguard']]);
+});
+
+test('a new cluster gets WireGuard if its nodes have public addresses, unless the file decides otherwise', () => {
+  const choiceOf = (text: string) => wireguardOfNewCluster(parseClusterFile(text, 'f'));
+  const inPublic = text.replaceAll('10.0.0.', '203.0.113.');
+  assert.equal(choiceOf(inPublic), true);
+  assert.equal(choiceOf(text.replace('10.0.0.13', '203.0.113.13')), true);
+  assert.equal(choiceOf(inPublic.replace('network: {', 'network: { wireguard: false,')), false);
+  assert.equal(choiceOf(inPublic.replace('network: {', 'network: { podRouting: direct,')), undefined);
+  assert.equal(choiceOf(text.replace('host.example.com', '203.0.113.11')), undefined, "behind a cloud's NAT");
 });
 
 test("the workstation's kubeconfig has the public address of a host that it reaches through a cloud's NAT", () => {

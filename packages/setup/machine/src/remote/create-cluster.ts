@@ -22,6 +22,7 @@ import { endpointFlags } from './init-plan.js';
 import { packageInstaller } from './install.js';
 import { archiveInstaller } from './install-archive.js';
 import { runcSupplier } from './install-runc.js';
+import { wireguardOfNewCluster } from './planned-settings.js';
 import { prepareHost } from './prepare-host.js';
 import { allOrEveryError, flotilla, RemoteMachines, stateDir } from './remote-machines.js';
 import type { RemoteShell } from './ssh.js';
@@ -72,7 +73,9 @@ export async function createCluster(
       await setUp(site, first, 'init', [...fixedFlags, ...flags], fixedConfig(file, current?.externalStore));
     } else {
       const config = initConfigWithFiles(file, settings);
-      await setUp(site, first, 'init', [...ownSettingFlags(file, first), ...file.initFlags, ...flags], config);
+      const wireguard = current === undefined && wireguardOfNewCluster(file) ? ['--wireguard=true'] : [];
+      const initFlags = new Set([...file.initFlags, ...wireguard]);
+      await setUp(site, first, 'init', [...ownSettingFlags(file, first), ...initFlags, ...flags], config);
     }
 
     const unfinished = members.length > 0 ? await unfinishedJoins(machines, file, first) : [];

@@ -4,8 +4,20 @@ import { parseConfig } from '../config/config-file.js';
 import { initialNetwork, readNetworkFlags } from '../config/network-settings.js';
 import type { Cidrs } from '../config/standard-cidrs.js';
 import { initialWireguard } from '../config/wireguard-settings.js';
+import { unencryptedTraffic } from '../preflight/wireguard-checks.js';
 import type { ClusterFile } from './cluster-file.js';
 import { endpointFlags, initFlag } from './init-plan.js';
+
+/** Whether a new cluster gets WireGuard: as the file says, or else if its nodes need it. Undefined leaves it to `flotilla init`. */
+export function wireguardOfNewCluster(file: ClusterFile): boolean | undefined {
+  const given = initFlag(file, 'wireguard');
+  if (given !== undefined) return given === 'true';
+  // Direct routing is for a network add-on, whose pods cannot use the tunnel.
+  if (initFlag(file, 'pod-routing') === 'direct') return undefined;
+
+  const addresses = [...file.controlPlanes, ...file.nodes].map(({ internalAddress }) => internalAddress);
+  return unencryptedTraffic(addresses) === undefined ? undefined : true;
+}
 
 /**
  * The settings that the cluster has or, as far as they decide its ports and networks, will get from `flotilla init`.
@@ -37,7 +49,7 @@ export async function plannedSettings(
       controlPlaneEndpoint: flag('control-plane-endpoint') ?? file.controlPlanes[0]?.internalAddress ?? '',
       storeHosts: file.stores.map(({ internalAddress }) => internalAddress),
       networkSettings: initialNetwork(network, undefined, 0),
-      wireguardSettings: initialWireguard(flag('wireguard') === 'true', undefined, 0, bindPort),
+      wireguardSettings: initialWireguard(wireguardOfNewCluster(file), undefined, 0, bindPort),
     },
     parseConfig(file.initConfig, 'the cluster file'),
     '',

@@ -1,6 +1,8 @@
 import { withProgress } from '@flotilla/process';
+import { isPublicAddress } from '@flotilla/system';
 import { inlineInstallScript } from '../distribution/archive.js';
 import type { ClusterFile, RemoteHost } from './cluster-file.js';
+import { initFlag } from './init-plan.js';
 import type { RemoteMachines } from './remote-machines.js';
 import type { RemoteShell } from './ssh.js';
 
@@ -15,7 +17,9 @@ export async function prepareHost(machines: RemoteMachines, { host }: RemoteShel
 
 /** The optional features whose programs a host needs. Any control plane may take over the backups; store hosts are outside the tunnel. */
 export function featuresOf(file: ClusterFile, host: RemoteHost): readonly string[] {
-  const hasWireguard = file.initFlags.some((flag) => /^--wireguard=(1|t|true)$/i.test(flag));
+  const given = initFlag(file, 'wireguard');
+  const hasPublicNode = [...file.controlPlanes, ...file.nodes].some(({ internalAddress }) => isPublicAddress(internalAddress));
+  const hasWireguard = given === undefined ? hasPublicNode : given === 'true';
   return [
     ...(file.controlPlanes.includes(host) ? ['backups'] : []),
     ...(hasWireguard && !file.stores.includes(host) ? ['wireguard'] : []),

@@ -46,7 +46,7 @@ spec:
   network:
     kubePodsCIDR: 10.244.0.0/16
     kubeServiceCIDR: 10.96.0.0/16
-    # Encrypts the traffic between the hosts. Use it unless they share a network that you trust. KubeKey has no such field.
+    # Encrypts the traffic between the hosts. It is the default if a node has a public address. KubeKey has no such field.
     # wireguard: true
     # Free addresses of the control planes' subnet, for Services of type LoadBalancer. KubeKey has no such field.
     # loadBalancerAddresses: [192.0.2.200-192.0.2.220]

@@ -45,7 +45,7 @@ export function restoredInit(
   };
   const flags = [
     ...(taints.length === 0 ? ['--schedulable'] : []),
-    ...(settings.wireguard?.enabled ? ['--wireguard'] : []),
+    ...(settings.wireguard === undefined ? [] : [settings.wireguard.enabled ? '--wireguard' : '--wireguard=false']),
     ...(settings.nodeLoadBalancer === true ? [] : ['--node-load-balancer=false']),
     ...Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : `--${name}=${value}`)),
   ];

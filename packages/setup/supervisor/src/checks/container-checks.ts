@@ -32,17 +32,19 @@ export const isolation: Check = {
   passed: 'Containers are isolated by runc or crun',
   degraded: 'Containers run on the fallback runtime, which is not a security boundary',
   applies: ({ runtime }) => runtime === 'builtin',
-  async run({ saved }) {
-    if (process.env[ociRuntimeVariable] === 'none')
-      return { cause: `${ociRuntimeVariable} is "none"`, fix: `unset ${ociRuntimeVariable}` };
-    const { found, failures } = await findOciRuntime({ imageDir: imageDirOf(saved) });
-    if (found !== undefined) return undefined;
-    const untried = ['runc', 'crun'].find((name) => !failures.some((failure) => failure.includes(`/${name}: `)));
-    const fix =
-      untried === undefined ? 'resolve the error above, or run Flotilla in a virtual machine' : installCommand([untried]);
-    return { cause: failures.join('; ') || 'neither runc nor crun is installed', fix };
-  },
+  run: ({ saved }) => ociRuntimeProblem(imageDirOf(saved)),
 };
+
+/** Why the built-in runtime would use its fallback. */
+export async function ociRuntimeProblem(imageDir: string | undefined): Promise<Problem | undefined> {
+  if (process.env[ociRuntimeVariable] === 'none')
+    return { cause: `${ociRuntimeVariable} is "none"`, fix: `unset ${ociRuntimeVariable}` };
+  const { found, failures } = await findOciRuntime({ imageDir });
+  if (found !== undefined) return undefined;
+  const untried = ['runc', 'crun'].find((name) => !failures.some((failure) => failure.includes(`/${name}: `)));
+  const fix = untried === undefined ? 'resolve the error above, or run Flotilla in a virtual machine' : installCommand([untried]);
+  return { cause: failures.join('; ') || 'neither runc nor crun is installed', fix };
+}
 
 export const containerStart: Check = {
   name: 'container-start',

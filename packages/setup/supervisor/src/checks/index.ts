@@ -5,6 +5,7 @@ import { containerStart, images, isolation, resourceLimits, userIds } from './co
 import { firewall } from './firewall/index.js';
 import { connectionTracking, egress, ipv6, networkPolicies, overlap, services, vxlan, wireguard } from './network-checks.js';
 import { settings } from './settings-check.js';
+import { privateVolumes } from './volumes-check.js';
 
 /** All checks that `flotilla doctor` runs. `up`, `init`, `join` and `status` print their failures as warnings. */
 const checks: readonly Check[] = [
@@ -22,6 +23,7 @@ const checks: readonly Check[] = [
   wireguard,
   vxlan,
   overlap,
+  privateVolumes,
   settings,
 ];
 

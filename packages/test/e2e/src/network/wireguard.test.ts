@@ -109,10 +109,20 @@ describe('a dual-stack cluster in separate networks: cp and far have public addr
   });
   after(() => site?.end());
 
-  test('without WireGuard, init and join recommend it, and the router can read and inject pod traffic', async () => {
-    assert.match(await site.sh('cp', `flotilla init --schedulable ${cidrs}`), /WARNING PublicAddress.*--wireguard/);
+  test('init asks nothing of a public machine that cannot run WireGuard, and join stops until the owner chooses', async () => {
+    await site.sh('cp', 'ip link add other up type vxlan id 1 dstport 51820');
+    assert.doesNotMatch(await site.sh('cp', `flotilla init --schedulable ${cidrs}`), /WireGuard/i);
+    await site.sh('cp', 'ip link del other');
+
+    const command = await site.joinCommand('cp', 'node');
+    for (const name of ['far', 'home'])
+      await assert.rejects(site.sh(name, `${command} --ignore-preflight-errors=all`), /is public.*flotilla change wireguard on/s);
+    await site.sh('cp', 'flotilla change wireguard off');
     await kubectl('label node cp node-role.kubernetes.io/gateway=');
-    assert.match(await site.sh('far', await site.joinCommand('cp', 'node')), /WARNING PublicAddress.*change wireguard on/);
+    await site.sh('far', command);
+  });
+
+  test('without WireGuard, the router can read and inject pod traffic', async () => {
     await deploy('cp', 'far');
     await capture('plain');
     await prints(page('far'), () => fromPod('cp', podUrl('far')));
@@ -137,7 +147,7 @@ describe('a dual-stack cluster in separate networks: cp and far have public addr
 
   test('nodes behind NAT join, and every pod reaches every pod, Service, DNS server and the API', async () => {
     const command = await site.joinCommand('cp', 'node');
-    for (const node of ['home', 'shop']) assert.doesNotMatch(await site.sh(node, command), /PublicAddress|WireGuard/);
+    for (const node of ['home', 'shop']) assert.doesNotMatch(await site.sh(node, command), /WireGuard/);
     await deploy('home', 'shop');
     for (const from of nodes) {
       for (const [to, prefix] of Object.entries(networks).filter(([name]) => name !== from)) {

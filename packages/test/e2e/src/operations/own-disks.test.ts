@@ -26,8 +26,10 @@ function diskScript(layout: Layout): string {
     const directory = join(state, place);
     const disk = way === 'mount' ? directory : `/var/lib/disk${index}`;
     const link = way === 'link' ? `ln -s ${disk} ${directory}` : '';
+    // Flotilla does not change the mode of a directory that has the owner's files, and only that mode protects these volumes.
+    const close = way === 'link' && place === volumes ? `; chmod 700 ${disk}` : '';
     return `mkdir -p ${disk} ${dirname(directory)}; mkfs.ext4 -q /var/lib/${index}.img 3G; mount -o loop /var/lib/${index}.img ${disk}
-      echo mine >${disk}/notes; ${link}`;
+      echo mine >${disk}/notes${close}; ${link}`;
   });
   return scripts.join('\n');
 }

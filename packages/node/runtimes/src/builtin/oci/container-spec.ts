@@ -173,7 +173,7 @@ function cgroup(
 function seccompOf({ config, localSeccomp }: SpecInput, capabilities: readonly string[], host: Host): Seccomp | undefined {
   const { privileged, seccomp } = config.security;
   if (privileged || seccomp.type === 'Unconfined') return undefined;
-  // Without seccomp support, `RuntimeDefault` runs unconfined instead of failing. The kubelet warns about it.
+  // Without seccomp support, the kubelet asks for `RuntimeDefault` only if the owner has accepted that it runs unconfined.
   if (seccomp.type === 'RuntimeDefault') return host.seccomp ? defaultSeccomp(host.arch, capabilities) : undefined;
   if (host.seccomp && localSeccomp !== undefined) return localSeccomp;
   throw new RuntimeError(

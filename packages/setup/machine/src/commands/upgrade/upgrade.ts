@@ -18,7 +18,7 @@ import { hasPredecessor, stopAllBut } from '@flotilla/supervisor';
 import { addonsServing, addonsWithoutFailover } from '../../cluster/addons-serving.js';
 import { connectAsKubelet, withClient } from '../../cluster/api-clients.js';
 import { runStoreCommand, storeMemberOf } from '../../cluster/identity/local-member.js';
-import { allowProxyCertificates } from '../../cluster/publish-cluster-config.js';
+import { allowAddressLookup, allowProxyCertificates } from '../../cluster/publish-cluster-config.js';
 import { waitForHealthyProcesses, withProcessDiagnostics } from '../../cluster/readiness.js';
 import { readyMembers } from '../../cluster/store-members.js';
 import { saveMachine, stopDaemons } from '../../local/configure-machine.js';
@@ -152,6 +152,7 @@ async function finishControlPlane(machine: Machine, pki: string): Promise<void> 
   const client = await openCluster({ kubeconfig: join(pki, kubeconfigNames.admin), stateDir: '' });
   await withClient(client, async () => {
     await allowProxyCertificates(client);
+    await allowAddressLookup(client);
     await applyAddons(client, clusterOf(machine), pki, upgradedKinds);
     await waitForReportedVersion(client, machine);
   });

@@ -6,6 +6,8 @@ import { decideNodeAccess } from './decide.js';
 import type { NodeGraph } from './node-graph.js';
 import type { NodeMachines } from './node-machines.js';
 
+/** A kubelet that cannot enforce NetworkPolicies starts no pod that one selects. The node's proxy can read them all anyway. */
+const listPolicies = { verbs: ['list'], apiGroups: ['networking.k8s.io'], resources: ['networkpolicies'] };
 const allowed: Decision = { verdict: 'allow', reason: '' };
 const notEnumerable: RuleSet = {
   ...noRules,
@@ -18,7 +20,7 @@ const notEnumerable: RuleSet = {
  * reference, so a stolen kubelet certificate compromises only one node.
  */
 export function nodeAuthorizer(graph: NodeGraph, machines: NodeMachines): Authorizer {
-  const nodeRules = componentRoles.find((role) => role.name === 'system:node')?.rules ?? [];
+  const nodeRules = [...(componentRoles.find((role) => role.name === 'system:node')?.rules ?? []), listPolicies];
   return {
     name: 'Node',
     authorize(attributes: Attributes): Decision {

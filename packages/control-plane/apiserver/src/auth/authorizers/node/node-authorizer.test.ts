@@ -83,6 +83,7 @@ test('every node can register, report and read what all nodes share', () => {
     'create leases.coordination.k8s.io kube-node-lease/',
     'create events shop/',
     'list services',
+    'list networkpolicies.networking.k8s.io shop/',
     'get namespaces kube-system',
     'get configmaps shop/kube-root-ca.crt',
     `get configmaps ${imageCatalogKey.namespace}/${imageCatalogKey.name}`,

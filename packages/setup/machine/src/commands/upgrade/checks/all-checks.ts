@@ -4,6 +4,7 @@ import { daemonSettingsCheck } from './daemon-settings.js';
 import { evictionThresholdsCheck } from './eviction-thresholds.js';
 import { expiredCertificates, httpsRedirects } from './https-redirects.js';
 import { imageProxyCheck } from './image-proxy.js';
+import { isolation, networkPolicies, podTraffic, privateVolumes } from './machine-safety.js';
 import { oldContainers, oldMachines } from './old-releases.js';
 import { switchChecks } from './switches/index.js';
 import { unfinishedOperation, unfinishedRestore } from './unfinished-work.js';
@@ -14,6 +15,10 @@ export const upgradeChecks: readonly UpgradeCheck[] = [
   oldContainers,
   unfinishedOperation,
   unfinishedRestore,
+  isolation,
+  networkPolicies,
+  privateVolumes,
+  podTraffic,
   daemonSettingsCheck,
   imageProxyCheck,
   evictionThresholdsCheck,
