@@ -15,7 +15,6 @@ export {
   portsHeldOnNodes,
   servesLoadBalancers,
 } from './conventions/node-load-balancer.js';
-export { watchOptIn } from './conventions/opt-in.js';
 export { presentVolumes } from './conventions/present-volumes.js';
 export { type Discovery, discover, discoverAggregated, discoverVersion, type ServedResource } from './discovery.js';
 export { byNamespace, byNodeName, byOwnerUid, namespaceIndex, nodeNameIndex, ownerUidIndex } from './informers/indexes.js';

@@ -8,11 +8,6 @@ export const gatewaySharing = {
   allowNamespaces: 'gateway.flotilla.local/allow-namespaces',
   /** On a Namespace, which only administrators can edit: `true` lets its backends be anywhere in the cluster. */
   allowClusterBackends: 'gateway.flotilla.local/allow-cluster-backends',
-  /** The annotation of the Namespace kube-system with which an upgraded cluster needs none of these. */
-  legacyAnnotation: 'legacy.flotilla.local/trusted-namespaces',
-  /** The reason of the Warning event on an object that depends on that annotation, and of the event when it no longer does. */
-  legacyReason: 'NeedsTrustedNamespaces',
-  legacyResolvedReason: 'TrustedNamespacesNotNeeded',
   /** The reason of the event that lists the other users of an object's hosts. */
   sharedReason: 'HostUsers',
 } as const;

@@ -1,4 +1,3 @@
-import { gatewaySharing } from '../conventions/gateway-sharing.js';
 import type { EndpointSlice, Endpoints, PodSpec, Service } from '../generated/types.js';
 import { type ResourceNames, resourceTypes } from '../kinds/resource-types.js';
 import { systemPriorityClasses } from '../kinds/scheduling/priority-class.js';
@@ -6,7 +5,7 @@ import type { KubernetesObject } from '../objects.js';
 import { endpointAddresses, type ForeignOwner, foreignOwners, isApiService, type ListObjects } from './address-owners.js';
 
 /** The legacy behavior of upgraded clusters, in which the user of one namespace may set all of these. */
-export const trustedNamespacesAnnotation = gatewaySharing.legacyAnnotation;
+export const trustedNamespacesAnnotation = 'legacy.flotilla.local/trusted-namespaces';
 
 /** A value that lets an object take or reach something outside its namespace. */
 export interface OutsideReference {

@@ -33,7 +33,7 @@ describe('a cluster with store hosts changes its keys and all its addresses', ()
   });
   after(() => site?.end());
 
-  test('a store host listens on the documented ports, where a stranger gets no more than metrics', async () => {
+  test('a store host listens on the documented ports, where a stranger gets no metrics', async () => {
     assert.deepEqual(await visitPorts(site.machines, 's1'), exposure.store);
   });
 
