@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { type Definition, kinds } from '@flotilla/api';
-import { seededRandom, silentLogger } from '@flotilla/base';
-import type { Wire } from '@flotilla/http';
-import { createMetrics, systemClock } from '@flotilla/process';
+import { seededRandom } from '@flotilla/base';
+import { systemClock } from '@flotilla/process';
 import { openLocal } from '@flotilla/store-client';
-import { runEmbeddedApiServer } from '../embedded.js';
+import { startEmbedded } from '../testing/embedded-server.js';
 import { failure, type Loose, pod, Registries } from '../testing/registries.js';
 import { storeUnvalidated } from '../testing/store-unvalidated.js';
 
@@ -59,30 +58,14 @@ for (const [gate, ofMapped] of [
 ] as const) {
   test(`with StrictIPCIDRValidation=${gate}, a mapped endpoint gets ${ofMapped}, and a loopback one 422`, async (t) => {
     const store = openLocal({ clock: systemClock, random: seededRandom(1) });
-    const stop = new AbortController();
     const featureGates = new Map(gate === undefined ? [] : [['StrictIPCIDRValidation', gate]]);
-    const tools = { clock: systemClock, random: seededRandom(1), log: silentLogger, metrics: createMetrics() };
-    const context = { ...tools, name: 'apiserver', featureGates, signal: stop.signal };
-    let wire: Wire;
-    await new Promise((onReady, reject) => {
-      const onWire = (opened: Wire) => {
-        wire = opened;
-      };
-      const options = { args: ['--advertise-address=192.0.2.1'], store, tokens: 'admin,admin,,system:masters', onWire, onReady };
-      const running = runEmbeddedApiServer(options, context).catch(reject);
-      t.after(async () => {
-        stop.abort();
-        await running;
-        await store.close();
-      });
-    });
+    const server = await startEmbedded(store, ['--advertise-address=192.0.2.1'], featureGates);
+    t.after(() => server.close().then(() => store.close()));
 
     const create = (ip: string) =>
-      new Promise<number>((head, fail) => {
-        const body = JSON.stringify({ metadata: { generateName: 'a-' }, subsets: [{ addresses: [{ ip }] }] });
-        const headers = { authorization: 'Bearer admin', 'content-type': 'application/json' };
-        const request = { server: 'https://api', method: 'POST', url: '/api/v1/namespaces/default/endpoints', headers, body };
-        wire.send(request, { head, fail, data() {}, end() {} });
+      server.send('POST', '/api/v1/namespaces/default/endpoints', {
+        metadata: { generateName: 'a-' },
+        subsets: [{ addresses: [{ ip }] }],
       });
     assert.deepEqual(await Promise.all(['10.0.0.1', '::ffff:10.0.0.1', '127.0.0.1'].map(create)), [201, ofMapped, 422]);
   });

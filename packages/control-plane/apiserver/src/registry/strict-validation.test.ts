@@ -2,9 +2,11 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { customDefinition, type Definition, kinds, strictErrors } from '@flotilla/api';
 import { defined } from '@flotilla/base';
+import { eventually } from '@flotilla/testing';
 import { ruleCheck } from '../crd/check-rules.js';
 import { servedDefinitions } from '../crd/served-definitions.js';
 import { cronTabs } from '../testing/custom-resources.js';
+import { startEmbedded } from '../testing/embedded-server.js';
 import { failure, type Loose, noted, pod, Registries } from '../testing/registries.js';
 import { storeUnvalidated } from '../testing/store-unvalidated.js';
 
@@ -97,6 +99,34 @@ test('a stored CRD whose rule does not compile can be updated, but not given ano
   const patch = (body: object) => registries.at().patch(crds, stored.metadata.name, body);
   assert.deepEqual((await patch({ metadata: { labels: { a: 'b' } } })).metadata.labels, { a: 'b' });
   assert.match(await failure(patch({ spec: withRule('uint(-1.5) == 0u').spec })), /^422.*overflow/);
+});
+
+test('the server starts with a stored CRD and a policy for all resources that do not compile, and both can be deleted', async (t) => {
+  const registries = new Registries();
+  const args = ['--advertise-address=127.22.7.1'];
+  await (await startEmbedded(registries.store, args)).close();
+
+  const expression = 'uint(-0.5) == 0u';
+  const crd = cronTabs();
+  crd.spec.versions[0].schema.openAPIV3Schema.properties.spec['x-kubernetes-validations'] = [{ rule: expression }];
+  const resourceRules = [{ apiGroups: ['*'], apiVersions: ['*'], operations: ['*'], resources: ['*'] }];
+  const policy = { metadata: { name: 'p' }, spec: { matchConstraints: { resourceRules }, validations: [{ expression }] } };
+  const binding = { metadata: { name: 'p' }, spec: { policyName: 'p', validationActions: ['Deny'] } };
+  await storeUnvalidated(registries, kinds.customResourceDefinitions, crd);
+  await storeUnvalidated(registries, kinds.validatingAdmissionPolicies, policy);
+  await storeUnvalidated(registries, kinds.validatingAdmissionPolicyBindings, binding);
+
+  const { send, close } = await startEmbedded(registries.store, args);
+  t.after(() => close().then(() => registries.close()));
+  const createMap = () => send('POST', '/api/v1/namespaces/default/configmaps', { metadata: { name: 'a' } });
+  assert.equal(await createMap(), 422);
+  assert.equal(await send('DELETE', '/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies/p'), 200);
+  await eventually('the policy is gone', async () => assert.equal(await createMap(), 201));
+
+  const crdPath = `/apis/apiextensions.k8s.io/v1/customresourcedefinitions/${crd.metadata.name}`;
+  await eventually('the CRD is served', async () => assert.equal(await send('GET', '/apis/stable.example.com/v1/crontabs'), 200));
+  assert.equal(await send('DELETE', crdPath), 200);
+  await eventually('the CRD is gone', async () => assert.equal(await send('GET', crdPath), 404));
 });
 
 test('a system PriorityClass cannot be deleted while the Priority plugin is disabled', async (t) => {
