@@ -140,7 +140,7 @@ describe('a cluster of machines, from the installed package', () => {
       assert.doesNotMatch(stdout, /"image"/);
     });
 
-    test('each role listens on the documented ports, where a stranger gets no more than metrics', async () => {
+    test('each role listens on the documented ports, where a stranger gets no metrics', async () => {
       const controlPlane = { ...exposure.controlPlane, ...exposure.virtualIp };
       const hostResolver = { '53/tcp': 'nothing', '53/udp': 'nothing' };
       const [cp1, cp2, n1] = await Promise.all(['cp1', 'cp2', 'n1'].map((name) => visitPorts(machines, name)));
