@@ -57,6 +57,13 @@ test('other storage gets a brief pause, unless its owner chooses', async () => {
   assert.match(await summaryOf({ csi: {} }, { choice: 'no' }), /^brief-pause from a\nwarning: .*one of live, pause, never$/);
 });
 
+test("a hostPath on a node's disk is no share, whatever its access modes say", async () => {
+  const source = { hostPath: {}, accessModes: ['ReadWriteMany'] };
+  assert.equal(await summaryOf(source), 'brief-pause from a');
+  assert.match(await summaryOf(source, { usedOn: ['a', 'b'] }), /^missing: .*may have different files.*copy=live/);
+  assert.equal(await summaryOf(source, { usedOn: ['a', 'b'], choice: 'live' }), 'live from a');
+});
+
 test('a bound claim that is not copied is missing until it is excluded', async () => {
   const old = () => Promise.reject(new StatusError(404, 'NotFound', '404 page not found'));
   const cases: readonly (readonly [object, Scene, RegExp])[] = [

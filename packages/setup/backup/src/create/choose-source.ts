@@ -51,9 +51,7 @@ export async function chooseSource(
 
   const outcome =
     omissionOf(candidate, isReplicated, choice) ??
-    (isLocalDirectory(volume)
-      ? localSource(nodes, candidate, choice)
-      : await mountedSource(client, nodes, candidate, choice, note));
+    (isLocalDirectory(volume) ? localSource(nodes, candidate, choice) : await mountedSource(client, nodes, candidate, choice));
   if ('node' in outcome) return outcome;
   note(outcome);
   return undefined;
@@ -90,7 +88,6 @@ async function mountedSource(
   nodes: Nodes,
   candidate: Candidate,
   choice: string | undefined,
-  note: AddNote,
 ): Promise<Source | BackupOmission> {
   const { volume, claim, reference, usedOn } = candidate;
   if (usedOn.length === 0)
@@ -106,24 +103,24 @@ async function mountedSource(
     }
 
     const method = methodFor(volume, report.isNetwork, choice);
-    if (usedOn.length === 1) return { ...candidate, node, method };
-    if (method !== 'live') {
-      const fix = `to read it from one node while they run, use ${choiceCommand(reference, 'live')}`;
-      return missingVolume(reference, `its pods on ${usedOn.join(' and ')} cannot be paused together; ${fix}`);
-    }
-    if (volume.spec?.hostPath !== undefined && !report.isNetwork) {
-      const message = `volume ${volumeTitle(reference)} is read from ${node}; if its path has other files on other nodes, they are not saved`;
-      note({ kind: 'warning', volume: reference, message });
-    }
-    return { ...candidate, node, method };
+    if (usedOn.length === 1 || method === 'live') return { ...candidate, node, method };
+
+    const mayDiffer = volume.spec?.hostPath !== undefined && !report.isNetwork;
+    const risk = mayDiffer ? ', and may have different files' : '';
+    const fix = `to read it from one node while they run, use ${choiceCommand(reference, 'live')}`;
+    return missingVolume(reference, `its pods on ${usedOn.join(' and ')} cannot be paused together${risk}; ${fix}`);
   }
   return missingVolume(reference, failure);
 }
 
 function methodFor({ spec }: PersistentVolume, isNetwork: boolean, choice: string | undefined): Source['method'] {
   if (choice === 'live' || choice === 'pause') return choice;
+  if (spec?.nfs !== undefined || isNetwork) return 'live';
+  // Nothing enforces the access modes of a hostPath, and manifests of databases often say ReadWriteMany.
+  if (spec?.hostPath !== undefined) return 'brief-pause';
+
   const allowsManyNodes = spec?.accessModes?.some((mode) => mode === 'ReadWriteMany' || mode === 'ReadOnlyMany') === true;
-  return spec?.nfs !== undefined || isNetwork || allowsManyNodes ? 'live' : 'brief-pause';
+  return allowsManyNodes ? 'live' : 'brief-pause';
 }
 
 /** Whether the claim is being deleted, or is a pod's ephemeral volume. */

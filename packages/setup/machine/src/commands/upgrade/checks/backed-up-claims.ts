@@ -42,7 +42,8 @@ function changeFor(volume: PersistentVolume, isMounted: boolean): string | undef
   if (!isMounted) return 'backups will be partial while no running pod mounts it';
   if (isLocalDirectory(volume)) return undefined;
 
-  const isShare = spec?.nfs !== undefined || spec?.accessModes?.some((mode) => mode.endsWith('Many')) === true;
+  const allowsManyNodes = spec?.accessModes?.some((mode) => mode.endsWith('Many')) === true;
+  const isShare = spec?.nfs !== undefined || (spec?.csi !== undefined && allowsManyNodes);
   const size = spec?.capacity?.['storage'];
   return `backups will now include its volume of ${size}${isShare ? '' : ', and may pause its pods briefly'}`;
 }
