@@ -4,13 +4,16 @@ import {
   type ListObjects,
   objectsReferringOutside,
   type Persisted,
+  type PodParts,
   type PolicyRule,
+  podSecurityViolations,
   type Role,
   referringTypes,
   resourceTypes,
 } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
-import { listAll, nameOf, patchCommand, switchCheck } from './switch-check.js';
+import type { UpgradeFinding } from '../check.js';
+import { kubectlOn, listAll, nameOf, patchCommand, switchCheck } from './switch-check.js';
 
 const gateways = { group: 'gateway.networking.k8s.io', version: 'v1', plural: 'gateways', kind: 'Gateway', namespaced: true };
 
@@ -105,5 +108,43 @@ export const namespaceUsersCheck = switchCheck(
       cause:
         'it keeps working, but a user who is confined to its namespace could not create it again. Delete it if you did not approve it',
     }));
+  },
+);
+
+/** The upgrade enforces the level baseline on the namespaces of users, except where that would stop a pod. */
+export const privilegedNamespacesCheck = switchCheck(
+  { name: 'PrivilegedNamespaces', isBlocking: false },
+  ['trusted-namespaces'],
+  async ({ admin }) => {
+    const label = 'pod-security.kubernetes.io/enforce';
+    const bindings = await listAll(admin, resourceTypes.roleBindings);
+    const hasUser = (name: string) =>
+      bindings.some(
+        ({ metadata, subjects = [] }) =>
+          metadata.namespace === name &&
+          subjects.some(
+            (subject) =>
+              subject.namespace === 'flotilla-users' || (subject.kind === 'User' && !subject.name.startsWith('system:')),
+          ),
+      );
+
+    const findings: UpgradeFinding[] = [];
+    for (const namespace of await listAll(admin, resourceTypes.namespaces)) {
+      const { name, labels } = namespace.metadata;
+      if (name === 'kube-system' || labels?.[label] !== undefined || !hasUser(name)) continue;
+
+      const pods = await listAll(admin, resourceTypes.pods, { fieldSelector: `metadata.namespace=${name}` });
+      // The cast is safe, because the rules only read.
+      const privileged = pods.find(
+        (pod) => podSecurityViolations({ level: 'baseline', version: 'latest' }, pod as object as PodParts).length > 0,
+      );
+      if (privileged === undefined) continue;
+      findings.push({
+        object: nameOf(namespace),
+        cause: `a user who may run pods there can still become an administrator, because Pod Security would stop ${nameOf(privileged)}. Move such workloads to another namespace, and then run the fix`,
+        fix: kubectlOn(namespace, 'label', `${label}=baseline`),
+      });
+    }
+    return findings;
   },
 );

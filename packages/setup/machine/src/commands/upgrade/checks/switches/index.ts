@@ -1,5 +1,5 @@
 import type { UpgradeCheck } from '../check.js';
-import { driverRolesCheck, namespaceUsersCheck, sessionRolesCheck } from './access.js';
+import { driverRolesCheck, namespaceUsersCheck, privilegedNamespacesCheck, sessionRolesCheck } from './access.js';
 import { localBackendsCheck, sourceRangesCheck } from './networks.js';
 import { nodeFileChecks } from './node-files.js';
 import { matchConditionsCheck, oldBehaviorsCheck, policyScopeCheck, timingCheck } from './remaining.js';
@@ -21,6 +21,7 @@ export const switchChecks: readonly UpgradeCheck[] = [
   ...nodeFileChecks,
   siteCertificatesCheck,
   namespaceUsersCheck,
+  privilegedNamespacesCheck,
   claimTemplatesCheck,
   policyScopeCheck,
   oldBehaviorsCheck,

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import {
   type Draft,
   hasReason,
+  isMirror,
   type Node,
   type Persisted,
   type Pod,
@@ -150,11 +151,10 @@ export async function sharedImageFindings({ client, machine, pods }: OldNode): P
       const secret = owner && (await loginFor(client, owner, image));
       if (secret === undefined) continue;
 
-      findings.push({
-        object: nameOf(pod),
-        cause: `it could not restart, because it has no pull Secret for ${image}, which ${nameOf(secret)} pulls. The fix gives its namespace that login; if the image is public, ignore this check`,
-        fix: loginCommands(pod, secret),
-      });
+      const object = nameOf(pod);
+      const cause = `it could not restart, because it has no pull Secret for ${image}, which ${nameOf(secret)} pulls. If the image is public, ignore this check`;
+      if (isMirror(pod)) findings.push({ object, cause: `${cause}. A static pod needs a login of the node` });
+      else findings.push({ object, cause: `${cause}. The fix gives its namespace that login`, fix: loginCommands(pod, secret) });
     }
   }
   return findings;

@@ -161,6 +161,13 @@ test('what keeps working is only reported', async (t) => {
   put('ValidatingAdmissionPolicy', 'all', {
     spec: { matchConstraints: { resourceRules: [{ apiGroups: ['*'], resources: ['*'] }] } },
   });
+  const hostNetwork = { spec: { hostNetwork: true, containers: [] } };
+  for (const name of ['a', 'operator']) {
+    put('Namespace', name);
+    put('Pod', `${name}/agent`, hostNetwork);
+  }
+  put('RoleBinding', 'a/ann', { roleRef: { kind: 'ClusterRole', name: 'edit' }, subjects: [{ kind: 'User', name: 'ann' }] });
+  assert.deepEqual((await found(false)).match(/^Namespace (a|operator):.*Pod a\/agent/gm)?.length, 1);
   assert.equal(await found(), '');
   assert.match(await found(false), /a\/pinned \(spec.externalIPs\).*Policy all: .*did not check for CEL.*workaround/s);
 });
@@ -202,7 +209,8 @@ test('a proxy for HTTP alone blocks until its fix has run', async (t) => {
   assert.match(readFileSync(join(root, 'proxy.env'), 'utf8'), /^HTTPS_PROXY="http:\/\/user:secret@proxy.test:3128"$/m);
 });
 
-function nodeWith(cluster: FakeCluster, pods: readonly Persisted[], kubeletConfiguration?: object): OldNode {
+function nodeWith(cluster: FakeCluster, pods: readonly Persisted[], fields?: object): OldNode {
+  const kubeletConfiguration = fields && JSON.stringify(fields);
   const machine = { host: { name: 'n.1' }, taints: [], kubeletArgs: [], settings: { extraArgs: {}, kubeletConfiguration } };
   const kubelet = { args: ['--default-reserved-memory=384Mi'] };
   return { client: cluster.client(), machine, kubelet, pods, lacks: () => true } as unknown as OldNode;
