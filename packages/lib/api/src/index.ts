@@ -237,7 +237,6 @@ export {
   objectsReferringOutside,
   outsideReferences,
   referringTypes,
-  trustedNamespacesAnnotation,
 } from './namespace-boundary/outside-references.js';
 export { isReady, podIsTerminal } from './object-state.js';
 export {

@@ -4,9 +4,6 @@ import { systemPriorityClasses } from '../kinds/scheduling/priority-class.js';
 import type { KubernetesObject } from '../objects.js';
 import { endpointAddresses, type ForeignOwner, foreignOwners, isApiService, type ListObjects } from './address-owners.js';
 
-/** The legacy behavior of upgraded clusters, in which the user of one namespace may set all of these. */
-export const trustedNamespacesAnnotation = 'legacy.flotilla.local/trusted-namespaces';
-
 /** A value that lets an object take or reach something outside its namespace. */
 export interface OutsideReference {
   /** Without list indices, so that it stays equal when a list is reordered. */
