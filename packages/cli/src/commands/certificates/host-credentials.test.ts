@@ -9,8 +9,9 @@ import { ensureClusterPki } from '@flotilla/cluster/generate-pki';
 import { readClusterFlags } from '../cluster-flags.js';
 import { refuseSubnetChange } from './check-settings.js';
 import { distributeCredentials } from './host-credentials.js';
+import { certificates } from './index.js';
 
-const cluster = readClusterFlags({
+const flags = {
   pkiDir: 'unused',
   controlPlanes: 'cp1=192.0.2.1,cp2=192.0.2.2,cp3=192.0.2.3',
   nodes: 'n1=192.0.2.11,n2=192.0.2.12,n3=192.0.2.13',
@@ -19,7 +20,8 @@ const cluster = readClusterFlags({
   clusterCidr: '10.244.0.0/16',
   serviceClusterIpRange: '10.96.0.0/16',
   clusterDns: '10.96.0.10',
-});
+};
+const cluster = readClusterFlags(flags);
 const directory = mkdtempSync(join(tmpdir(), 'flotilla-credentials-'));
 const pki = join(directory, 'pki');
 const hosts = join(directory, 'hosts');
@@ -75,6 +77,21 @@ test('with Compose, spare nodes get credentials, and no node can control another
   assert.deepEqual(holders('kubelet-n4.conf'), ['n4']);
   assert.deepEqual(holders('supervisor-client.key').sort(), ['cp1', 'cp2', 'cp3', 'loadbalancer']);
   assert.deepEqual(holders('supervisor-ca.key'), []);
+});
+
+test('a Compose cluster of an earlier release gets an encryption key once, and its owner is told', async (t) => {
+  const log = t.mock.method(console, 'log', () => {});
+  const hostsDir = join(directory, 'upgraded');
+  const start = async () => {
+    await certificates.run([], { ...flags, pkiDir: pki, hostsDir, compose: true } as never, undefined as never);
+    return readFileSync(join(hostsDir, 'cp2', 'encryption-config.yaml'), 'utf8');
+  };
+  rmSync(join(pki, 'encryption-config.yaml'));
+
+  const config = await start();
+  assert.match(config, /secretbox.*identity/s);
+  assert.equal(await start(), config);
+  assert.equal(log.mock.calls.filter(({ arguments: [line] }) => /snapshot/.test(line)).length, 1);
 });
 
 test('an existing cluster cannot move to another subnet', () => {
