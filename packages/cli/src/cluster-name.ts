@@ -1,7 +1,7 @@
 import { defaultStateDir } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 
-export function isClusterName(name: string): boolean {
+function isClusterName(name: string): boolean {
   return /^[a-z0-9]([-a-z0-9]{0,38}[a-z0-9])?$/.test(name);
 }
 
