@@ -52,7 +52,7 @@ export function addAuditFlags(command: Command): void {
     .option('--audit-log-path <file>', 'audit log file; - means standard output')
     .option('--audit-log-format <format>', 'audit log format: json or legacy', 'json')
     .option('--audit-webhook-config-file <file>', 'kubeconfig of the audit webhook');
-  // The log backend applies these two defaults, because an upgraded cluster may not have them.
+  // The log backend applies these two defaults, and only after a rotation, so that a restart deletes nothing.
   const { days, files } = auditRetentionByDefault;
   integerFlag(command, 'audit-log-maxage', `days to keep rotated audit logs; 0 means no limit (default: ${days})`, undefined, {
     min: 0,
