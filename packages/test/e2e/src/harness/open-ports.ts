@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 import type { TestMachines } from './machines.js';
 
 /** What each port, such as `53/udp`, responds with. */
-type Responses = Readonly<Record<string, string>>;
+export type Responses = Readonly<Record<string, string>>;
 
 const agent = fileURLToPath(new URL('./stranger-agent.js', import.meta.url));
 /** A documentation address, which counts as public. */

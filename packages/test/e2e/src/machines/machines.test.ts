@@ -7,8 +7,9 @@ import { eventually, fileRequires } from '@flotilla/testing';
 import { checkout } from '../harness/checkout.js';
 import { assertDaemonsConfined } from '../harness/daemon-users.js';
 import { TestMachines } from '../harness/machines.js';
-import { exposure, visitPorts } from '../harness/open-ports.js';
+import { exposure } from '../harness/open-ports.js';
 import { machineHosts } from '../harness/requirements.js';
+import { testTrustBoundaries } from '../harness/trust-boundaries.js';
 import { pack } from '../systemd/artifacts.js';
 
 const { after, before, describe, test } = fileRequires(machineHosts);
@@ -120,69 +121,10 @@ describe('a cluster of machines, from the installed package', () => {
   });
 
   describe('trust boundaries', () => {
-    const pki = '/var/lib/flotilla/pki';
-    const asNode = ['--cert', `${pki}/health-client.crt`, '--key', `${pki}/health-client.key`];
-    const curl = (machine: string, url: string, ...flags: readonly string[]) =>
-      machines.run(machine, ['curl', '-sSk', '-o', '/dev/null', '-w', '%{http_code}', ...flags, url]);
-
-    test("neither a node's kubelet nor its proxy can read other nodes' pods or the cluster's Secrets", async () => {
-      const run = (identity: string, ...args: readonly string[]) =>
-        machines.run('n1', ['kubectl', `--kubeconfig=${pki}/${identity}-n1.conf`, 'get', ...args]);
-      for (const [identity, user] of Object.entries({ kubelet: 'system:node:n1', proxy: 'flotilla:proxy:n1' }))
-        for (const resource of ['pods', 'secrets'])
-          assert.match(
-            (await run(identity, resource, '-A')).stderr,
-            new RegExp(`User "${user}" cannot list resource "${resource}"`),
-          );
-      assert.match((await run('kubelet', 'node', 'cp1')).stderr, /Forbidden/);
-      const { stdout } = await run('proxy', '--raw=/apis/flotilla.local/v1/networkpods');
-      assert.match(stdout, /"name":"hello-/);
-      assert.doesNotMatch(stdout, /"image"/);
-    });
-
-    test('each role listens on the documented ports, where a stranger gets no metrics', async () => {
-      const controlPlane = { ...exposure.controlPlane, ...exposure.virtualIp };
-      const hostResolver = { '53/tcp': 'nothing', '53/udp': 'nothing' };
-      const [cp1, cp2, n1] = await Promise.all(['cp1', 'cp2', 'n1'].map((name) => visitPorts(machines, name)));
-      assert.deepEqual({ cp1, cp2, n1 }, { cp1: controlPlane, cp2: controlPlane, n1: { ...exposure.node, ...hostResolver } });
-    });
-
-    test('DNS responds to the same queries from a private address', async () => {
-      for (const name of ['cp1', 'n1'])
-        await eventually(`DNS on ${name} responds`, async () => {
-          const responses = await visitPorts(machines, name, '192.168.99.1');
-          assert.deepEqual([responses['10053/udp'], responses['10053/tcp']], ['a reply', 'a reply']);
-        });
-    });
-
-    test('daemons run as their own users, and read only their own keys', async () => {
-      for (const machine of ['cp1', 'n1']) await assertDaemonsConfined(machines, machine);
-    });
-
-    test('the store rejects client certificates signed by the Kubernetes CA', async () => {
-      const asStore = ['--cert', `${pki}/store-peer-cp1.crt`, '--key', `${pki}/store-peer-cp1.key`];
-      for (const port of [2379, 2380]) {
-        const url = `https://${machines.address('cp1')}:${port}/version`;
-        assert.notEqual((await curl('cp1', url, ...asStore)).stdout, '000', 'a store certificate connects');
-        for (const flags of [[], asNode]) assert.equal((await curl('n1', url, ...flags)).stdout, '000', `${port} ${flags}`);
-      }
-    });
-
-    test("a node cannot use another node's kubelet", async () => {
-      const url = `https://${machines.address('cp1')}:10250/pods`;
-      assert.deepEqual([(await curl('n1', url)).stdout, (await curl('n1', url, ...asNode)).stdout], ['401', '403']);
-    });
-
-    test("a node's CSR for a serving certificate that names the virtual IP is denied", async () => {
-      const script = `
-        request=$(openssl req -new -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout /dev/null \\
-          -subj /O=system:nodes/CN=system:node:n1 -addext subjectAltName=IP:${virtualIp} | base64 -w0)
-        echo "{apiVersion: certificates.k8s.io/v1, kind: CertificateSigningRequest, metadata: {name: vip}, spec: {request: $request,
-          signerName: kubernetes.io/kubelet-serving, usages: [digital signature, server auth]}}" |
-          kubectl --kubeconfig=${pki}/kubelet-n1.conf create --validate=false -f -`;
-      await machines.output('n1', 'sh', '-ec', script);
-      await eventually('the request is denied', async () => assert.match(await kubectl('get', 'csr', 'vip'), /Denied/));
-    });
+    const controlPlane = { ...exposure.controlPlane, ...exposure.virtualIp };
+    const hostResolver = { '53/tcp': 'nothing', '53/udp': 'nothing' };
+    const ports = { cp1: controlPlane, cp2: controlPlane, n1: { ...exposure.node, ...hostResolver } };
+    testTrustBoundaries(test, { machines: () => machines, apiAddress: virtualIp, dnsPort: 10_053, ports });
   });
 
   test('certificates are renewed while everything runs, and served at once', async () => {

@@ -2,7 +2,6 @@
 // @test reads=packages/docs/operate,packages/docs/repair,packages/docs/security
 
 import assert from 'node:assert/strict';
-import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually, fileRequires, isolatedNetwork, program, releaseRun, requires } from '@flotilla/testing';
 import { output } from '../harness/command.js';
@@ -10,6 +9,7 @@ import { DatabaseClient } from '../harness/database-client.js';
 import { writeImageArchive } from '../harness/image-archive.js';
 import { MachineWriter } from '../harness/machine-writer.js';
 import { Site } from '../harness/operations.js';
+import { packVersion, prefix, type Version } from '../harness/packed-version.js';
 import { busyboxLayer } from '../harness/public-images.js';
 import { docsBlocks } from '../harness/readme.js';
 import { machineHosts } from '../harness/requirements.js';
@@ -22,34 +22,7 @@ const { after, before, describe, test } = fileRequires(
   releaseInHistory(lastRelease),
 );
 
-/** Replaces /usr/local, which the machines share with this host. */
-const prefix = '/var/lib/local';
 const slowMs = 180_000;
-
-interface Version {
-  /** Its install.sh, with the options that select its archive. */
-  readonly installer: string;
-  /** Where that installs it. */
-  readonly directory: string;
-}
-
-/**
- * Turns the files of an npm package into a release archive that uses this host's Node.js. Including Node.js would take half a minute
- * of CPU time for each version; systemd/install.test.ts upgrades between complete archives.
- */
-async function packVersion(root: string): Promise<Version> {
-  const archive = `${root}.tar.gz`;
-  const launcher = '#!/bin/sh\nexec node "$(dirname "$(readlink -f "$0")")/../packages/cli/bundle/main.js" "$@"\n';
-  mkdirSync(join(root, 'bin'));
-  writeFileSync(join(root, 'bin/flotilla'), launcher, { mode: 0o755 });
-  await output('tar', ['-c', '-I', 'gzip -1', '-f', archive, '-C', root, '.'], { timeoutMs: slowMs });
-  const [sha256 = ''] = (await output('sha256sum', [archive])).split(' ');
-  const options = `--archive ${archive} --sha256 ${sha256} --prefix ${prefix} --skip-packages`;
-  return {
-    installer: `${root}/packages/setup/machine/install.sh ${options}`,
-    directory: `${prefix}/lib/flotilla/${sha256.slice(0, 16)}`,
-  };
-}
 
 describe(`a control plane and a node of release ${lastRelease} are upgraded`, () => {
   let site: Site;

@@ -91,12 +91,22 @@ export async function pack(source: string, directory: string): Promise<string> {
   return tarball;
 }
 
+async function buildCheckout(release: string, directory: string): Promise<string> {
+  const source = join(directory, 'source');
+  const script = join(checkout, 'packages/test/e2e/scripts/build-release');
+  await output(...onHostNetwork(script, [release, source]), { timeoutMs });
+  return source;
+}
+
+/** A built checkout, for the first release, which had no package. */
+export async function releasedCheckout(release: string): Promise<string> {
+  return join(await cached(`checkout-${release}`, (directory) => buildCheckout(release, directory)), 'source');
+}
+
 /** The package of a release, built from the git history. */
 export async function releasedPackage(release: string): Promise<string> {
   const built = await cached(release, async (directory) => {
-    const source = join(directory, 'source');
-    const script = join(checkout, 'packages/test/e2e/scripts/build-release');
-    await output(...onHostNetwork(script, [release, source]), { timeoutMs });
+    const source = await buildCheckout(release, directory);
     await pack(source, directory);
     rmSync(source, { recursive: true });
   });
@@ -108,6 +118,19 @@ export function releasedClone(release: string): Promise<string> {
   const script = 'git clone -q -n "$0" .; git checkout -q "$1"; HOME=~root scripts/pnpm dist --node "$2"';
   const args = ['-ec', script, checkout, release, dirname(dirname(process.execPath))];
   return cached(`clone-${release}-${process.version}`, (cwd) => output(...onHostNetwork('sh', args), { cwd, timeoutMs }));
+}
+
+/**
+ * Runs the commands that a refused upgrade has printed, in a clone. Their last gets this machine's Node.js, which saves a download.
+ * @returns the directory in which they end
+ */
+export async function builtByCommands(commands: readonly string[]): Promise<string> {
+  const script = `git clone -q -n "$0" clone; cd clone; export HOME=~root
+    ${commands.join('\n')} --node "$1"
+    ln -s "\${PWD##*/}" ../built`;
+  const args = ['-ec', script, checkout, dirname(dirname(process.execPath))];
+  const name = `commands-${createHash('sha256').update(script).digest('hex').slice(0, 8)}-${process.version}`;
+  return join(await cached(name, (cwd) => output(...onHostNetwork('bash', args), { cwd, timeoutMs })), 'built');
 }
 
 /**
