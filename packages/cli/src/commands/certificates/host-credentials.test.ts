@@ -1,7 +1,7 @@
 // @test tier=all
 
 import assert from 'node:assert/strict';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
@@ -65,6 +65,12 @@ test('distributing credentials again copies only the files that were renewed', a
   await ensureClusterPki(pki, cluster, Date.now());
   assert.equal(distributeCredentials(pki, hosts, cluster), 1);
   assert.deepEqual(readFileSync(join(hosts, 'n1/kubelet-n1.conf')), readFileSync(join(pki, 'kubelet-n1.conf')));
+});
+
+test("a host's directory is closed to other users, also if it existed", () => {
+  chmodSync(join(hosts, 'n2'), 0o755);
+  distributeCredentials(pki, hosts, cluster);
+  assert.equal(statSync(join(hosts, 'n2')).mode & 0o007, 0);
 });
 
 test('with Compose, spare nodes get credentials, and no node can control another host', async () => {

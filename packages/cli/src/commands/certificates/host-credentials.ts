@@ -9,6 +9,7 @@ import {
   loadbalancerHost,
   writePrivate,
 } from '@flotilla/cluster';
+import { closeToOthers } from '@flotilla/system';
 
 const pair = (name: string): string[] => [`${name}.crt`, `${name}.key`];
 
@@ -48,6 +49,8 @@ export function distributeCredentials(pkiDir: string, hostsDir: string, cluster:
       writePrivate(target, text);
       written++;
     }
+    // Docker creates a volume open to everyone, and the host mounts it read-only.
+    closeToOthers(join(hostsDir, host));
   }
   return written;
 }
