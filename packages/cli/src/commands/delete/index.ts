@@ -5,7 +5,7 @@ import { ConfigError, durationFlag, integerFlag } from '@flotilla/process';
 import { Option } from 'commander';
 import { displayName } from '../../resources.js';
 import { defineCommand } from '../command.js';
-import { confirm } from '../confirm.js';
+import { terminalQuestions } from '../confirm.js';
 import { Failures } from '../failures.js';
 import { addDryRunFlag, type DryRunFlag, printWarning } from '../manifest-flags.js';
 import { addObjectFlags, type ObjectFlags, type Selection, selectObjects } from '../select-objects.js';
@@ -93,12 +93,12 @@ function checkSelections(selections: readonly Selection[], { all, selector, fiel
 /** A directory of manifests easily includes a claim or a namespace that its user did not think of. */
 async function confirmErasure(client: ApiClient, selections: readonly Selection[], flags: Flags): Promise<void> {
   if (flags.filename === undefined || flags.yes || flags.dryRun === 'server') return;
-  if (!process.stdin.isTTY) return;
+  const ask = terminalQuestions(flags.filename);
+  if (ask === undefined) return;
 
   const claims = await erasedClaims(client, selections, flags.cascade !== 'orphan');
   if (claims.length === 0) return;
-  const consequence = `This erases the data of these claims: ${claims.join(', ')}`;
-  if (!(await confirm(`${consequence}. Continue?`, consequence)))
+  if (!(await ask(`This erases the data of these claims: ${claims.join(', ')}. Continue?`)))
     throw new ConfigError('nothing was deleted; to keep the data, delete only the other objects, by their files or names');
 }
 

@@ -251,6 +251,7 @@ describe('delete does what kubectl does', () => {
     const declined = await inTerminal('shop.yaml', 'n\n');
     assert.match(declined.stdout, /erases the data of these claims: beside-kubectl\/orders.*nothing was deleted/s);
     assert.equal(declined.code, 1);
+    assert.match((await inTerminal('- <shop.yaml', 'n\n')).stdout, /erases the data.*nothing was deleted/s);
     await kubectl('get configmap/shop pvc/orders');
 
     assert.match((await inTerminal('shop.yaml', 'y\n')).stdout, /persistentvolumeclaim "orders" deleted/);
