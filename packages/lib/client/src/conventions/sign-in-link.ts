@@ -9,7 +9,8 @@ import type { ApiClient } from '../api-client.js';
 export const signInNamespace = 'flotilla-dashboard';
 /** How long a dashboard session lasts. */
 const sessionSeconds = 12 * 3_600;
-const linkLifetimeMs = 24 * 3_600_000;
+/** A link holds the token of a session, so it cannot outlast one. */
+const linkLifetimeMs = sessionSeconds * 1_000;
 const serviceAccount = 'administrator';
 /** Its value is `link` or `session`. */
 const label = 'flotilla.local/sign-in';
@@ -92,7 +93,7 @@ function sessionOf(token: string): string | undefined {
   }
 }
 
-/** Deletes the Secrets of expired links and sessions. A link's lifetime is the longer one. */
+/** Deletes the Secrets of expired links and sessions. */
 async function deleteExpired(client: ApiClient): Promise<void> {
   const secrets = client.resource(resourceTypes.secrets);
   const { items } = await secrets.list({ ...names, labelSelector: label, metadataOnly: true });
