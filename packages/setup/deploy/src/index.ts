@@ -1,3 +1,4 @@
+export type { ImageHistory, ImagePlan, ImageRequest, ImageSources } from './images.js';
 export { parseEnvFile } from './input/env-file.js';
 export { podSpecOf } from './objects.js';
 export type { EnvSecret, Input } from './plan/targets.js';

@@ -1,5 +1,4 @@
-import type { KubernetesObject } from '@flotilla/api';
-import type { ApiClient } from '@flotilla/client';
+import type { ImagePlan, ImageRequest } from './images.js';
 import { kindOf } from './objects.js';
 import { planRelease } from './plan/plan.js';
 import { renderPlan } from './plan/render.js';
@@ -11,16 +10,8 @@ import { runSteps } from './run/run-steps.js';
 import { type Locked, type SessionOptions, withSession } from './run/with-session.js';
 import { awaitSite } from './site/site.js';
 
-interface ImagePlan {
-  readonly lines: readonly string[];
-  readonly unchecked: readonly string[];
-  pin(object: KubernetesObject): KubernetesObject;
-  load(signal: AbortSignal): Promise<void>;
-  dispose(): void;
-}
-
 interface ReleaseOptions extends SessionOptions, Input {
-  planImages(client: ApiClient, objects: readonly KubernetesObject[], signal: AbortSignal): Promise<ImagePlan>;
+  planImages(request: ImageRequest): Promise<ImagePlan>;
 }
 
 /**
@@ -39,11 +30,12 @@ export async function release(options: ReleaseOptions): Promise<boolean> {
       if (kindOf(target) === 'Secret') session.redactor.addSecret(target.object);
     }
 
-    const images = await options.planImages(
+    const images = await options.planImages({
       client,
-      targets.map(({ object }) => object),
-      session.signal,
-    );
+      objects: targets.map(({ object }) => object),
+      history: { sources: {}, releases: [] },
+      signal: session.signal,
+    });
     try {
       const pinned = targets.map((target) => ({ ...target, object: images.pin(target.object) }));
       const plan = await planRelease(session, pinned);
