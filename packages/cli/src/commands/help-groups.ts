@@ -15,6 +15,7 @@ export const helpGroups: Readonly<Record<string, Readonly<Record<string, string>
   'Work with objects and images': {
     get: 'Show objects',
     deploy: 'Release an application, and wait until it serves',
+    releases: "List an application's releases",
     apply: 'Create or update the objects of a manifest',
     delete: 'Delete objects',
     image: 'Load, list and remove container images',

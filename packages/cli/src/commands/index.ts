@@ -14,6 +14,7 @@ export const subcommands: Readonly<Record<string, () => Promise<Subcommand | Sub
   kubeconfig: async () => (await import('./kubeconfig/index.js')).kubeconfig,
   'sign-in': async () => (await import('./sign-in/index.js')).signIn,
   get: async () => (await import('./get/index.js')).get,
+  releases: async () => (await import('./releases/index.js')).releases,
   deploy: async () => (await import('./deploy/index.js')).deploy,
   apply: async () => (await import('./apply/index.js')).apply,
   delete: async () => (await import('./delete/index.js')).deleteCommand,

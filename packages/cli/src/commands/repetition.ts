@@ -75,6 +75,7 @@ export const commandClasses: Readonly<Record<string, CommandClass>> = {
   'image prune': converges('own lock'),
 
   status: reads,
+  releases: reads,
   why: reads,
   logs: reads,
   doctor: reads,

@@ -38,7 +38,9 @@ export async function runCommand(argv: readonly string[]): Promise<never> {
   const command = program.commands.find((one) => one.name() === first);
   try {
     const args =
-      command !== undefined && [...kubectlCommands, 'deploy', 'why'].includes(first) ? fromKubectlSyntax(command, rest) : rest;
+      command !== undefined && [...kubectlCommands, 'deploy', 'releases', 'why'].includes(first)
+        ? fromKubectlSyntax(command, rest)
+        : rest;
     await program.parseAsync(argv.length === 0 ? [] : [first, ...args], { from: 'user' });
   } catch (error) {
     if (!(error instanceof CommanderError)) process.stderr.write(`${errorLine(error)}\n`);

@@ -3,7 +3,7 @@ export { applyAddons, applyAddonsWithRetry, createOrReplace, retryLostRaces, upg
 export { applyObject, checkAppliedName } from './addons/manifests.js';
 export { ComposeFileError, parseManifests, readManifests } from './addons/read-manifests.js';
 export { alertsFile } from './alerts-file.js';
-export { applyTarget } from './apply/apply-target.js';
+export { type ApplyOptions, applyTarget } from './apply/apply-target.js';
 export { lastAppliedAnnotation } from './apply/last-applied.js';
 export { type FileSelection, type Manifest, manifestFiles, readManifestFiles } from './apply/manifest-files.js';
 export { type Target, targetOf } from './apply/target.js';

@@ -1,7 +1,11 @@
 export type { ImageHistory, ImagePlan, ImageRequest, ImageSources } from './images.js';
 export { parseEnvFile } from './input/env-file.js';
+export { type ListedRelease, listReleases } from './list-releases.js';
 export { podSpecOf } from './objects.js';
 export type { EnvSecret, Input } from './plan/targets.js';
+export { checkApplicationName, toApplicationName } from './record/application.js';
 export { release } from './release.js';
+export { removeApplication } from './remove-application.js';
+export { restart } from './restart.js';
+export { rollBack } from './rollback.js';
 export type { SessionOptions } from './run/with-session.js';
-export { restart, rollBack } from './single-workloads.js';

@@ -1,4 +1,4 @@
-import { isRecord, type KubernetesObject, type ResourceNames } from '@flotilla/api';
+import { definitions, isRecord, type KubernetesObject, type ResourceNames } from '@flotilla/api';
 
 /** What identifies an object in a cluster. */
 export interface Named {
@@ -29,6 +29,29 @@ export function isConfiguration(named: Named): boolean {
   return ['Secret', 'ConfigMap'].includes(kindOf(named));
 }
 
+export function isCustom({ type }: Pick<Named, 'type'>): boolean {
+  return type.group !== 'gateway.networking.k8s.io' && definitions.every(({ group }) => group !== type.group);
+}
+
+/** An Ingress or a route. */
+export function isEntrance(named: Pick<Named, 'type'>): boolean {
+  return ['Ingress.networking.k8s.io', 'HTTPRoute.gateway.networking.k8s.io'].includes(kindOf(named));
+}
+
+export function holdsData(named: Pick<Named, 'type'>): boolean {
+  return ['PersistentVolumeClaim', 'PersistentVolume'].includes(kindOf(named));
+}
+
+/** Several applications may share these, and deleting one deletes other objects. */
+export function holdsOtherObjects(named: Pick<Named, 'type'>): boolean {
+  return ['Namespace', 'CustomResourceDefinition.apiextensions.k8s.io'].includes(kindOf(named));
+}
+
+/** Whether a way back may change the object. An earlier Job would run again, and the others could lose data. */
+export function isRestorable(named: Pick<Named, 'type'>): boolean {
+  return !isJob(named) && !holdsData(named) && !holdsOtherObjects(named);
+}
+
 /** Such as `deployment/web`. */
 export function shortName({ type, name }: Named): string {
   return `${type.kind.toLowerCase()}/${name}`;
@@ -42,6 +65,16 @@ export function nameIn(home: string, named: Named): string {
 
 export function identityOf(named: Named): string {
   return `${kindOf(named)} ${named.namespace ?? ''}/${named.name}`;
+}
+
+export function findSame<T extends Named>(list: readonly T[], { type, name, namespace }: Named): T | undefined {
+  return list.find((other) => other.name === name && other.namespace === namespace && kindOf(other) === kindOf({ type }));
+}
+
+/** Keeps the first of each object. */
+export function withoutRepeats<T extends Named>(list: readonly T[]): readonly T[] {
+  const seen = new Set<string>();
+  return list.filter((named) => !seen.has(identityOf(named)) && seen.add(identityOf(named)));
 }
 
 /** Reads a nested field of a manifest, which may have any shape until the API server has validated it. */
@@ -88,4 +121,25 @@ export function podSpecOf(named: Pick<Named, 'type'>, object: KubernetesObject |
   if (kindOf(named) === 'Pod') return fieldAt(object, 'spec');
   if (kindOf(named) === 'CronJob.batch') return fieldAt(object, 'spec', 'jobTemplate', 'spec', 'template', 'spec');
   return isWorkload(named) || isJob(named) ? fieldAt(object, 'spec', 'template', 'spec') : undefined;
+}
+
+export function containersOf(podSpec: unknown): readonly unknown[] {
+  return [...listAt(podSpec, 'initContainers'), ...listAt(podSpec, 'containers')];
+}
+
+/** The images of a workload, Job or CronJob. */
+export function imagesOf(named: Pick<Named, 'type'>, object: KubernetesObject | undefined): readonly string[] {
+  const spec = podSpecOf(named, object);
+  return [
+    ...containersOf(spec).flatMap((container) => textAt(container, 'image') ?? []),
+    ...listAt(spec, 'volumes').flatMap((volume) => textAt(volume, 'image', 'reference') ?? []),
+  ];
+}
+
+/** Whether a Service selects the pods of a workload, Job or CronJob of its namespace. */
+export function selectsPodsOf(service: unknown, named: Pick<Named, 'type'>, object: unknown): boolean {
+  const templateOwner = fieldAt(object, 'spec', 'jobTemplate') ?? object;
+  const labels = recordAt(kindOf(named) === 'Pod' ? object : fieldAt(templateOwner, 'spec', 'template'), 'metadata', 'labels');
+  const selector = Object.entries(recordAt(service, 'spec', 'selector'));
+  return selector.length > 0 && selector.every(([key, value]) => labels[key] === value);
 }

@@ -1,17 +1,50 @@
+import { equalJson, ignoreNotFound, type Job, type Persisted, resourceTypes } from '@flotilla/api';
+import { ConfigError } from '@flotilla/base';
+import type { Target } from '@flotilla/cluster';
 import type { ImagePlan, ImageRequest } from './images.js';
-import { kindOf } from './objects.js';
+import { fieldAt, findSame, isJob, isWorkload, kindOf, podSpecOf } from './objects.js';
+import { pinnedUnlessAdopted } from './plan/adopted-jobs.js';
+import { asForbidden } from './plan/dependencies.js';
+import { describeHook, isSkippedHook, withJobsInOrder } from './plan/job-order.js';
+import { type Leftovers, sortLeftovers } from './plan/leftovers.js';
 import { planRelease } from './plan/plan.js';
-import { renderPlan } from './plan/render.js';
-import type { Plan, Step } from './plan/step.js';
+import { type Row, renderPlan } from './plan/render.js';
+import type { Wanted } from './plan/step.js';
 import { type Input, mainNamespaces, resolveTargets } from './plan/targets.js';
-import { confirmRelease, restartLines, wayBackLines } from './run/aftermath.js';
-import { causeLines } from './run/failure.js';
-import { runSteps } from './run/run-steps.js';
-import { type Locked, type SessionOptions, withSession } from './run/with-session.js';
-import { awaitSite } from './site/site.js';
+import { chooseApplication, type Located, markFor, refuseOthersObjects } from './record/application.js';
+import { type Members, readMembers, recordWhatIsFound } from './record/found.js';
+import { History } from './record/history.js';
+import { contentOf, lastGood, positionOf } from './record/record.js';
+import { lastAppliedOf } from './record/snapshot.js';
+import { type Change, carryOut, type RunOptions } from './run/carry-out.js';
+import { restartLines } from './run/failure.js';
+import { namesOf } from './run/put-back.js';
+import { type Locked, withSession } from './run/with-session.js';
+import { type Live, outlasting, readAll, type Session } from './session.js';
 
-interface ReleaseOptions extends SessionOptions, Input {
+export interface ReleaseOptions extends RunOptions, Input {
+  /** The application whose whole files these are. Files without a name update what they contain, and remove nothing. */
+  readonly app?: string | undefined;
+  /** Whether what has left the files is removed. If it is undefined, the user is asked. */
+  readonly prunes?: boolean | undefined;
+  readonly createsNamespaces?: boolean | undefined;
+  /** Accepts files that have none of the application's workloads. */
+  readonly hasNewWorkloads?: boolean | undefined;
+  /** The Git commit of the files. */
+  readonly commit?: string | undefined;
   planImages(request: ImageRequest): Promise<ImagePlan>;
+}
+
+/** What the cluster and the records say about the files. */
+interface Survey {
+  readonly history: History;
+  /** What is released, in order. */
+  readonly targets: readonly (Target & Located)[];
+  readonly skippedHooks: readonly Target[];
+  /** The application's objects that are not in the files. */
+  readonly absent: Members;
+  /** The application's objects that are in the files, but are skipped. */
+  readonly skipped: readonly Live[];
 }
 
 /**
@@ -22,7 +55,8 @@ interface ReleaseOptions extends SessionOptions, Input {
 export async function release(options: ReleaseOptions): Promise<boolean> {
   const { client, signal } = options;
   const startMs = client.clock.monotonicMs();
-  const targets = await resolveTargets(client, options, signal);
+  const written = await resolveTargets(client, options, signal);
+  const targets = [...(await missingNamespaces(options, written)), ...written];
 
   return withSession(options, mainNamespaces(targets), async (session) => {
     for (const target of targets) {
@@ -30,68 +64,170 @@ export async function release(options: ReleaseOptions): Promise<boolean> {
       if (kindOf(target) === 'Secret') session.redactor.addSecret(target.object);
     }
 
-    const images = await options.planImages({
-      client,
-      objects: targets.map(({ object }) => object),
-      history: { sources: {}, releases: [] },
-      signal: session.signal,
-    });
+    const found = await outlasting(session, () => survey(session, targets, options));
+    const { records, newest } = found.history;
+    const releases = records.map(({ number, result, images }) => ({ number, isGood: result === 'good', images }));
+    const history = { sources: newest?.imageSources ?? {}, releases };
+    const objects = found.targets.map(({ object }) => object);
+    const images = await outlasting(session, () => options.planImages({ client, objects, history, signal: session.signal }));
     try {
-      const pinned = targets.map((target) => ({ ...target, object: images.pin(target.object) }));
-      const plan = await planRelease(session, pinned);
-
-      const warnings = plan.warnings.map((warning) => session.redactor.message(warning));
-      const unchecked = [...session.unlocked, ...images.unchecked, ...plan.unchecked];
-      for (const line of renderPlan(session.home, { ...plan, warnings, unchecked }, images.lines)) session.print(line);
-      if (options.isDryRun) {
-        for (const line of restartLines(session, plan.steps)) session.print(line);
-        return true;
-      }
+      const change = await planChange(session, found, images, options);
+      if (options.isDryRun) return true;
 
       await images.load(session.signal);
-      return await carryOut(session, plan, options, startMs);
+      return await carryOut(session, change, options, startMs);
     } finally {
       images.dispose();
     }
   });
 }
 
-async function carryOut(
-  session: Locked,
-  { steps }: Plan,
-  { signal, printError }: ReleaseOptions,
-  startMs: number,
-): Promise<boolean> {
-  const { clock } = session.client;
-  const hasWork = steps.some(({ action }) => action !== 'keep');
-  if (hasWork) session.print('');
+/** @throws ConfigError if one is missing, and the user does not want it */
+async function missingNamespaces(
+  { client, signal, createsNamespaces, isDryRun, ask }: ReleaseOptions,
+  targets: readonly Target[],
+): Promise<readonly Target[]> {
+  const type = resourceTypes.namespaces;
+  const names = [...new Set(targets.flatMap(({ namespace }) => namespace ?? []))];
+  const missing: Target[] = [];
+  for (const name of names.filter((one) => findSame(targets, { type, name: one, namespace: undefined }) === undefined)) {
+    const namespace = await client.resource(type).get(name, { signal }).catch(ignoreNotFound).catch(asForbidden);
+    if (namespace !== undefined) continue;
 
-  const written: Step[] = [];
-  const lockNewNamespace = async (step: Step) => {
-    if (kindOf(step) === 'Namespace') await session.lockCreated(step.name);
-  };
-  try {
-    await runSteps(session, steps, written, lockNewNamespace);
-    const { urls, warnings } = await awaitSite(session, steps);
-    await confirmRelease(session, steps);
-
-    if (hasWork) session.print(`\nReleased in ${Math.ceil((clock.monotonicMs() - startMs) / 1_000)}s.`);
-    const warningLines = warnings.map((warning) => `Warning: ${warning}`);
-    for (const line of [...warningLines, ...restartLines(session, steps), ...urls]) session.print(line);
-    return true;
-  } catch (error) {
-    const restarts = restartLines(session, written);
-    if (signal.aborted) {
-      printError(['\nInterrupted. Repeat the command to continue.', ...restarts].join('\n'));
-      throw error;
-    }
-    if (error instanceof TypeError) throw error;
-
-    const cause = causeLines(session, error);
-    const wayBack = await wayBackLines(session, steps, written);
-    for (const paragraph of [cause, [...wayBack, ...restarts]]) {
-      if (paragraph.length > 0) printError(`\n${paragraph.join('\n')}`);
-    }
-    return false;
+    const isWanted =
+      createsNamespaces || (ask !== undefined && (isDryRun || (await ask(`Namespace ${name} does not exist. Create it?`))));
+    if (!isWanted) throw new ConfigError(`namespace ${name} does not exist; to create it, pass --create-namespace`);
+    const object = { apiVersion: 'v1', kind: 'Namespace', metadata: { name } };
+    missing.push({ type, name, namespace: undefined, object, source: '--create-namespace' });
   }
+  return missing;
+}
+
+async function survey(session: Session, written: readonly Target[], { app, hasNewWorkloads }: ReleaseOptions): Promise<Survey> {
+  const existing = await readAll(session, written);
+  const located = written.map((target) => ({ ...target, live: findSame(existing, target)?.live }));
+  const application = chooseApplication(app, [...new Set([session.home, ...mainNamespaces(written)])], located);
+  const history = await History.open(session, application);
+  const members = await readMembers(session, history);
+
+  if (app !== undefined) {
+    refuseOthersObjects(session, application, located);
+    const workloads = members.objects.filter(isWorkload);
+    const isUnrelated = workloads.length > 0 && workloads.every((workload) => findSame(written, workload) === undefined);
+    if (isUnrelated && !hasNewWorkloads) {
+      throw new ConfigError(
+        `the files have none of the workloads of the application ${app}: ${namesOf(session, workloads)}. Nothing was changed. ` +
+          'If they are another application, name it with --app. If they replace those workloads, pass --new-workloads',
+      );
+    }
+  }
+
+  const isAbsent = (object: Live) => findSame(written, object) === undefined;
+  const own = existing.filter((object) => markFor(object, application, app !== undefined) !== undefined);
+  if (history.isReadable)
+    recordWhatIsFound(history, [...own, ...members.objects.filter(isAbsent)], session.client.clock.wallMs());
+
+  // An install hook runs until the application has been installed once.
+  const isInstalled = history.records.some(({ result, origin }) => ['good', 'withdrawn'].includes(result) || origin === 'found');
+  const isFirst = history.isReadable ? !isInstalled : !existing.some(isWorkload);
+  const skippedHooks = located.filter((target) => isSkippedHook(target, isFirst));
+  return {
+    history,
+    targets: withJobsInOrder(
+      located.filter((target) => !skippedHooks.includes(target)),
+      isFirst,
+    ),
+    skippedHooks,
+    absent: { objects: members.objects.filter(isAbsent), kept: members.kept.filter(isAbsent) },
+    skipped: members.objects.filter((object) => findSame(skippedHooks, object) !== undefined),
+  };
+}
+
+function wantedOf({ live, ...target }: Target & Located, { history }: Survey, images: ImagePlan, isWhole: boolean): Wanted {
+  const written = { ...target, mark: markFor({ ...target, live }, history.application, isWhole) };
+  const pinned = { ...written, object: images.pin(target.object) };
+  // The cast is safe, because the object was read from the resource of Jobs.
+  if (isJob(target)) return pinnedUnlessAdopted(written, pinned, live as Persisted<Job> | undefined, images.newBuilds);
+
+  // `kubectl rollout undo` brings back an earlier release's containers and variables, but not the annotation that lists them.
+  const podSpec = podSpecOf(target, live);
+  const versions = history.records
+    .filter(({ origin }) => origin !== 'found')
+    .map(({ objects }) => contentOf(findSame(objects, target)));
+  const running = versions.findLast((version) => podSpec !== undefined && equalJson(podSpecOf(target, version), podSpec));
+  const template = fieldAt(lastAppliedOf(running), 'spec', 'template');
+  return template === undefined ? pinned : { ...pinned, alsoApplied: { spec: { template } } };
+}
+
+/**
+ * Prints the plan, and asks what it must.
+ * @throws ConfigError
+ */
+async function planChange(session: Locked, found: Survey, images: ImagePlan, options: ReleaseOptions): Promise<Change> {
+  const { history, absent, skippedHooks } = found;
+  const { application, newest } = history;
+  const isWhole = options.app !== undefined;
+  const wanted = found.targets.map((target) => wantedOf(target, found, images, isWhole));
+
+  const stayAsKept = { removable: [], protected: absent.kept.map((object) => ({ ...object, reason: '' })) };
+  const left: Leftovers = isWhole
+    ? await outlasting(session, () => sortLeftovers(session, [...absent.objects, ...absent.kept], wanted))
+    : stayAsKept;
+  const removed = options.prunes === false ? [] : left.removable;
+  const plan = await outlasting(session, () => planRelease(session, wanted, { application, isWhole, removed }));
+
+  const rows = [
+    ...left.removable.map(
+      (object): Row => ({ verb: options.prunes === false ? 'keep' : 'remove', object, details: 'has left the files' }),
+    ),
+    ...left.protected
+      .filter((object) => findSame(absent.kept, object) === undefined)
+      .map((object): Row => ({ verb: 'keep', object, details: `is not in the files, but ${object.reason}` })),
+  ];
+  const hasWork = rows.length > 0 || plan.steps.some(({ action }) => action !== 'keep');
+  const warnings = [...history.warnings, ...plan.warnings].map((warning) => session.redactor.message(warning));
+  const unchecked = [...session.unlocked, ...images.unchecked, ...plan.unchecked];
+  if (isWhole && !history.isReadable)
+    unchecked.push('what has left the files, because you may not read the records of earlier releases');
+
+  const title = history.isReadable ? `release ${history.nextNumber} of ${application.name}` : application.name;
+  const lines = [...renderPlan(session.home, { ...plan, warnings, unchecked }, { title, images: images.lines, rows })];
+  if (hasWork && skippedHooks.length > 0)
+    lines.push(`Skipped hooks: ${skippedHooks.map((hook) => describeHook(session.home, hook)).join(', ')}`);
+  if (options.isDryRun) lines.push(...restartLines(session, plan.steps));
+  for (const line of lines) session.print(line);
+
+  const prunes = left.removable.length === 0 || (await decideOnLeftovers(session, left.removable, options));
+
+  const good = lastGood(history.records);
+  return {
+    history,
+    steps: plan.steps,
+    leftovers: prunes
+      ? left
+      : { removable: [], protected: left.protected.filter((object) => findSame([...absent.objects, ...absent.kept], object)) },
+    disowned: prunes ? [] : left.removable,
+    others: [...found.skipped, ...(isWhole ? [] : absent.objects)],
+    origin: 'release',
+    // Files that change nothing after a failed release are the last good release again.
+    returnsTo: !hasWork && newest?.result === 'undone' && good !== undefined ? positionOf(good) : undefined,
+    commit: options.commit,
+    imageSources: images.sources,
+    isRecorded: hasWork || (history.isReadable && (newest?.result !== 'good' || !equalJson(newest.imageSources, images.sources))),
+  };
+}
+
+/** @returns whether they are removed */
+async function decideOnLeftovers(
+  session: Session,
+  leftovers: readonly Live[],
+  { prunes, isDryRun, ask }: ReleaseOptions,
+): Promise<boolean> {
+  if (prunes !== undefined || isDryRun) return prunes ?? true;
+
+  const names = namesOf(session, leftovers);
+  if (await ask?.(`Remove ${names} once the new pods are ready?`)) return true;
+  throw new ConfigError(
+    `nothing was changed, because these have left the files: ${names}. Pass --prune to remove them, or --no-prune to keep them`,
+  );
 }

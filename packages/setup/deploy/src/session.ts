@@ -1,7 +1,19 @@
-import { hasReason, ignoreNotFound, type Persisted } from '@flotilla/api';
-import type { ApiClient } from '@flotilla/client';
+import { hasReason, ignoreNotFound, type Persisted, type ResourceNames, StatusError } from '@flotilla/api';
+import { retry } from '@flotilla/base';
+import { type ApiClient, ConnectionError } from '@flotilla/client';
 import type { Named } from './objects.js';
 import type { Redactor } from './redact.js';
+
+/** Bounds the requests that a large release has in flight. */
+const batchSize = 16;
+/** How long the API may be away. A restart takes seconds, and the election of a leader on a busy machine some more. */
+const outageMsMax = 120_000;
+const retryDelayMs = 500;
+
+/** An object that exists in the cluster. */
+export interface Live extends Named {
+  readonly live: Persisted;
+}
 
 /** What all parts of one release share. */
 export interface Session {
@@ -26,4 +38,45 @@ export function ignoreForbidden(error: unknown): undefined {
 
 export function readLive({ client, signal }: Session, { type, name, namespace }: Named): Promise<Persisted | undefined> {
   return client.resource(type).get(name, { namespace, signal }).catch(ignoreNotFound);
+}
+
+/** Reads those of the objects that exist, and that the user may read. */
+export async function readAll(session: Session, objects: readonly Named[]): Promise<readonly Live[]> {
+  const read = await inBatches(objects, async ({ type, name, namespace }) => {
+    const live = await readLive(session, { type, name, namespace }).catch(ignoreForbidden);
+    return live === undefined ? [] : [{ type, name, namespace, live }];
+  });
+  return read.flat();
+}
+
+/** @returns undefined if the user may not list them */
+export async function listLive(
+  { client, signal }: Session,
+  type: ResourceNames,
+  namespace: string | undefined,
+): Promise<readonly Live[] | undefined> {
+  const list = await client.resource(type).list({ namespace, signal }).catch(ignoreForbidden);
+  return list?.items.map((live) => ({ type, name: live.metadata.name, namespace: live.metadata.namespace, live }));
+}
+
+export async function inBatches<T, R>(items: readonly T[], map: (item: T) => Promise<R>): Promise<readonly R[]> {
+  const results: R[] = [];
+  for (let start = 0; start < items.length; start += batchSize)
+    results.push(...(await Promise.all(items.slice(start, start + batchSize).map(map))));
+  return results;
+}
+
+/** Whether the API is away, as opposed to failing one request, which a broken webhook causes. */
+export function isOutage(error: unknown): boolean {
+  return error instanceof ConnectionError || (error instanceof StatusError && [429, 502, 503, 504].includes(error.code));
+}
+
+/** Repeats idempotent work, so that it outlasts a restart of the API. */
+export function outlasting<T>({ client, signal }: Pick<Session, 'client' | 'signal'>, work: () => Promise<T>): Promise<T> {
+  let firstFailureMs: number | undefined;
+  const delayAfter = (error: unknown) => {
+    firstFailureMs ??= client.clock.monotonicMs();
+    return isOutage(error) && client.clock.monotonicMs() - firstFailureMs < outageMsMax ? retryDelayMs : undefined;
+  };
+  return retry(work, delayAfter, client.clock, signal);
 }

@@ -1,11 +1,13 @@
 import { errorMessage, parseGoDuration, shellWords } from '@flotilla/base';
 import { cliCommandName, openCluster } from '@flotilla/cluster';
-import { release, restart, rollBack, type SessionOptions } from '@flotilla/deploy';
+import { checkApplicationName, release, removeApplication, restart, rollBack, type SessionOptions } from '@flotilla/deploy';
 import { ConfigError } from '@flotilla/process';
 import { Option } from 'commander';
 import { interruptible } from '../backup/signals.js';
 import { defineCommand } from '../command.js';
+import { terminalQuestions } from '../confirm.js';
 import { addManifestFlags, type ManifestFlags } from '../manifest-flags.js';
+import { applicationNameOf, gitCommitOf } from './describe-files.js';
 import { planImages } from './images/index.js';
 import { readInput } from './read-input.js';
 
@@ -14,32 +16,63 @@ type Flags = Omit<ManifestFlags, 'filename'> & {
   readonly secret?: readonly string[];
   readonly dryRun?: boolean;
   readonly timeout: string;
-  readonly rollback?: readonly string[];
+  readonly app?: string;
+  readonly prune?: boolean;
+  readonly newWorkloads?: boolean;
+  readonly createNamespace?: boolean;
+  readonly keepFailed?: boolean;
+  readonly rollback?: true | readonly string[];
+  readonly secrets?: 'keep' | 'restore';
+  readonly remove?: boolean;
+  readonly withData?: boolean;
   readonly restart?: readonly string[];
 };
 
-const repeated = (value: string, earlier: readonly string[] = []) => [...earlier, value];
+const repeated = (value: string, earlier: unknown) => [...(Array.isArray(earlier) ? earlier : []), value];
 
 export const deploy = defineCommand<Flags>({
   name: 'deploy',
   description: 'Release an application: check its manifests, load its images, apply them in order, and wait until it serves',
   options(command) {
     addManifestFlags(command, { isOptional: true });
-    const ofFiles = ['filename', 'recursive', 'secret'];
+    const ofFiles = ['filename', 'recursive', 'secret', 'prune', 'newWorkloads', 'createNamespace'];
     command
+      .option('--app <name>', "the application (default: the directory's name)", checkApplicationName)
       // Not --env-file, which Node.js takes for its own flag wherever it is on the command line.
       .option('--secret <name=file>', 'release a .env file as the Secret of that name; repeatable', repeated)
       .option('--dry-run', 'print the plan, and change nothing')
       .option('--timeout <duration>', 'how long to wait for each Job, and for workloads', '5m')
+      .option('--prune', 'remove the objects that have left the files')
+      .option('--no-prune', 'keep them, outside the application')
+      .option('--new-workloads', "accept files that have none of the application's workloads")
+      .option('--create-namespace', 'create a namespace that does not exist')
+      .option('--keep-failed', 'after a failure, do not put back what was changed')
       .addOption(
-        new Option('--rollback <kind/name[@revision],...>', 'instead of a release, give workloads their earlier pods')
+        new Option(
+          '--rollback [release]',
+          'instead of a release, go back to the good release before, or to a number; KIND/NAME[@REVISION],... gives only workloads their earlier pods',
+        )
           .argParser(repeated)
-          .conflicts([...ofFiles, 'restart']),
+          .conflicts([...ofFiles, 'restart', 'remove']),
       )
+      .addOption(
+        new Option('--secrets <choice>', 'for a rollback, what happens to keys of Secrets that have changed').choices([
+          'keep',
+          'restore',
+        ]),
+      )
+      .addOption(
+        new Option('--remove', 'instead of a release, remove the application that --app names').conflicts([
+          ...ofFiles,
+          'restart',
+          'keepFailed',
+        ]),
+      )
+      .option('--with-data', 'with --remove, also delete its claims, volumes, namespaces and CRDs')
       .addOption(
         new Option('--restart <kind/name,...>', 'instead of a release, replace the pods of workloads')
           .argParser(repeated)
-          .conflicts(ofFiles),
+          .conflicts([...ofFiles, 'app', 'keepFailed']),
       );
   },
   async run(_, flags) {
@@ -57,6 +90,7 @@ export const deploy = defineCommand<Flags>({
           isDryRun: flags.dryRun === true,
           print: (line) => console.log(line),
           printError: (text) => console.error(text),
+          ask: terminalQuestions(flags.filename ?? []),
           command: (...words) => commandFor(flags, words),
         }),
       );
@@ -68,13 +102,41 @@ export const deploy = defineCommand<Flags>({
 });
 
 function workOf(flags: Flags): (options: SessionOptions) => Promise<boolean> {
-  const { filename, rollback, restart: restarted } = flags;
-  if (rollback !== undefined) return (options) => rollBack(options, rollback.join(','));
+  const { filename, app, rollback, restart: restarted, secrets, withData, keepFailed: keepsFailed } = flags;
+  if (secrets !== undefined && rollback === undefined)
+    throw new ConfigError('--secrets is for --rollback; to release a .env file, pass --secret NAME=FILE');
+  if (withData && !flags.remove) throw new ConfigError('--with-data is for --remove');
+
+  if (rollback !== undefined)
+    return (options) => rollBack({ ...options, app, secrets, keepsFailed }, rollback === true ? undefined : rollback.join(','));
+  if (flags.remove) {
+    if (app === undefined) throw new ConfigError('name the application to remove with --app; "flotilla releases" lists them');
+    return (options) => removeApplication({ ...options, app, withData });
+  }
   if (restarted !== undefined) return (options) => restart(options, restarted.join(','));
   if (filename === undefined) throw new ConfigError('name the manifests with -f FILE or -f DIRECTORY');
 
   const input = readInput({ ...flags, filename });
-  return (options) => release({ ...options, ...input, planImages });
+  const name = app ?? applicationNameOf(filename);
+  if (name === undefined && flags.prune)
+    throw new ConfigError('--prune needs the name of the application; pass --app, or release one directory');
+
+  const choices = {
+    app: name,
+    prunes: flags.prune,
+    hasNewWorkloads: flags.newWorkloads,
+    createsNamespaces: flags.createNamespace,
+    keepsFailed,
+  };
+  const commit = gitCommitOf(filename);
+  return async (options) =>
+    release({
+      ...options,
+      ...input,
+      ...choices,
+      commit: await commit,
+      planImages: async (r) => ({ ...(await planImages(r.client, r.objects, r.signal)), sources: {}, newBuilds: [] }),
+    });
 }
 
 function parseTimeout(text: string): number {

@@ -1,45 +1,25 @@
 // @test tier=all process=own
 
 import assert from 'node:assert/strict';
-import { after, before, describe, test } from 'node:test';
-import type { Deployment, Secret } from '@flotilla/api';
+import { describe, test } from 'node:test';
+import type { Secret } from '@flotilla/api';
 import { systemClock } from '@flotilla/process';
-import { startCluster, type TestCluster } from '@flotilla/test-cluster';
 import { eventually } from '@flotilla/testing';
-import { manifest, Releases, readsSecret, secret, type WorkloadOptions, workload } from './testing/releases.js';
+import {
+  interruptAt,
+  job,
+  manifest,
+  ok,
+  Releases,
+  readsSecret,
+  secret,
+  stuck,
+  useCluster,
+  web,
+  workload,
+} from './testing/releases.js';
 
-let cluster: TestCluster;
-let count = 0;
-before(async () => {
-  cluster = await startCluster({ nodes: 1 });
-  for (const [version, fate] of [
-    ['done', { exitCode: 0 }],
-    ['done2', { exitCode: 0 }],
-    ['exits', { exitCode: 1 }],
-  ] as const)
-    cluster.setPodFate({ labels: { version } }, fate);
-});
-after(() => cluster.stop());
-
-async function newNamespace(): Promise<Releases> {
-  const name = `ns-${++count}`;
-  await cluster.apply([manifest('v1', 'Namespace', name)]);
-  return new Releases(cluster, name);
-}
-
-const web = (options: WorkloadOptions = {}) => workload('Deployment', 'web', options);
-const job = (version: string, spec = {}) => workload('Job', 'migrate', { version, spec });
-const ok = async (output: Promise<string>) => {
-  assert.match(await output, /^ok/);
-  return output;
-};
-/** Aborts a release at a line of its output, as Ctrl-C does. */
-function interruptAt(pattern: RegExp) {
-  const aborter = new AbortController();
-  return { signal: aborter.signal, onLine: (line: string) => (pattern.test(line) ? aborter.abort() : undefined) };
-}
-/** No node has room for such a pod, which is certain at once. */
-const stuck: WorkloadOptions = { version: 'stuck', container: { resources: { requests: { cpu: '999' } } } };
+const { cluster, newNamespace } = useCluster();
 
 describe('the plan', { concurrency: true }, () => {
   test('a memory limit in the wrong unit is refused before the migration runs', async () => {
@@ -60,7 +40,7 @@ describe('the plan', { concurrency: true }, () => {
     const rows = ['create  secret/app', 'create  statefulset/db', 'run     job/migrate', 'create  deployment/web'];
     assert.equal(
       await app.deploy(objects, { isDryRun: true }),
-      [`ok\nPlan for namespace ${app.namespace}:`, ...rows].join('\n  '),
+      [`ok\nPlan for release 1 of statefulset.db in namespace ${app.namespace}:`, ...rows].join('\n  '),
     );
     assert.deepEqual(await app.list('secrets'), []);
 
@@ -87,7 +67,7 @@ describe('the plan', { concurrency: true }, () => {
       web({ spec: { selector: { matchLabels: { app: 'web', version: 'v1' } } } }),
       workload('Deployment', 'typo', { spec: { replicaz: 2 } }),
       workload('Deployment', 'key', { container: needsKey }),
-      workload('Job', 'other', { container: { envFrom: [{ secretRef: { name: 'none' } }] } }),
+      workload('Job', 'other', { version: 'done', container: { envFrom: [{ secretRef: { name: 'none' } }] } }),
       manifest('v1', 'Service', 'leak', { spec: { type: 'correct-horse', ports: [{ port: 80 }] } }),
     ]);
     const problems = [
@@ -100,11 +80,11 @@ describe('the plan', { concurrency: true }, () => {
     ];
     for (const problem of problems) assert.match(output, problem);
     assert.doesNotMatch(output, /correct-horse/);
-    assert.deepEqual(await app.list('secrets'), []);
+    assert.equal(await app.names('secrets'), '');
   });
 
   test('objects are validated before their namespace exists, and created after it and their CRD', async () => {
-    const app = new Releases(cluster, 'new');
+    const app = new Releases(cluster(), 'new');
     const schema = { openAPIV3Schema: { type: 'object' } };
     const versions = [{ name: 'v1', served: true, storage: true, schema }];
     const spec = { group: 'example.com', scope: 'Namespaced', names: { kind: 'Job', plural: 'jobs' }, versions };
@@ -207,7 +187,7 @@ describe('Jobs', { concurrency: true }, () => {
     const broken = [job('exits'), web({ version: 'v2' })];
     assert.match(
       await app.deploy(broken),
-      /^failed.*exits with code 1.*flotilla logs -n ns-\d+ migrate-\w+ -c main\n.*Not applied: +deployment\/web\n.*not replaced\nStays changed: +whatever job\/migrate did$/s,
+      /^failed.*exits with code 1.*flotilla logs -n ns-\d+ migrate-\w+ -c main\n.*Not applied: +deployment\/web\nStays changed: +whatever job\/migrate did$/s,
     );
     assert.match(await app.deploy(broken), /^failed.*run +job\/migrate +its last run failed/s);
     assert.deepEqual(await app.pods('web'), pods);
@@ -230,7 +210,7 @@ describe('Jobs', { concurrency: true }, () => {
     assert.deepEqual(await app.pods('migrate'), pods);
 
     const onLine = (line: string) =>
-      line.includes('waiting for the run') && cluster.setPodFate({ namespace: app.namespace }, { exitCode: 0 });
+      line.includes('waiting for the run') && cluster().setPodFate({ namespace: app.namespace }, { exitCode: 0 });
     await ok(app.deploy([job('done')], { onLine }));
     assert.notDeepEqual(await app.pods('migrate'), pods);
   });
@@ -243,7 +223,7 @@ describe('Jobs', { concurrency: true }, () => {
 
     const labelled = { ...keptForADay, metadata: { name: 'migrate', labels: { team: 'shop' } } };
     const onLine = (line: string) =>
-      line.includes('waiting for the run') && cluster.setPodFate({ namespace: app.namespace }, { exitCode: 0 });
+      line.includes('waiting for the run') && cluster().setPodFate({ namespace: app.namespace }, { exitCode: 0 });
     await ok(app.deploy([labelled], { onLine }));
     const { metadata } = await app.request('GET', 'jobs/migrate');
     assert.deepEqual([metadata.uid, metadata.labels?.['team']], [uid, 'shop']);
@@ -256,7 +236,7 @@ describe('Jobs', { concurrency: true }, () => {
 
     const labelled = { ...shortLived, metadata: { name: 'migrate', labels: { team: 'shop' } } };
     const onLine = (line: string) =>
-      line.includes('waiting for the run') && cluster.setPodFate({ namespace: app.namespace }, { exitCode: 0 });
+      line.includes('waiting for the run') && cluster().setPodFate({ namespace: app.namespace }, { exitCode: 0 });
     const before = await app.request('GET', 'jobs/migrate');
     await ok(app.deploy([labelled], { onLine }));
     const others = (await app.list('jobs')).filter(({ metadata }) => metadata.uid !== before.metadata.uid);
@@ -317,7 +297,7 @@ describe('configuration', { concurrency: true }, () => {
     }
   });
 
-  test('a changed Secret shows only its keys, and runs no Job again', async () => {
+  test('a changed Secret shows only its keys, and does not run a Job with another image again', async () => {
     const app = await newNamespace();
     const readers = [workload('Job', 'migrate', { version: 'done', container: readsSecret }), web({ container: readsSecret })];
     await ok(app.deploy([...readers, secret({ A: 'first' })]));
@@ -326,6 +306,26 @@ describe('configuration', { concurrency: true }, () => {
       '  update  deployment/web  restart for secret/app',
       '  1 unchanged',
     ]);
+  });
+
+  test('a Job with the image of a Deployment runs again for the configuration that both read', async () => {
+    const app = await newNamespace();
+    const other = (A: string) => manifest('v1', 'ConfigMap', 'other', { data: { A } });
+    const envFrom = [...readsSecret.envFrom, { configMapRef: { name: 'other' } }];
+    const readers = [
+      workload('Job', 'migrate', { version: 'done', container: { image: 'app:v1', envFrom } }),
+      web({ container: readsSecret }),
+    ];
+    await ok(app.deploy([...readers, secret({ A: 'first' }), other('1')]));
+    const pods = await app.pods('migrate');
+
+    await ok(app.deploy([...readers, secret({ A: 'first' }), other('2')]));
+    assert.deepEqual(await app.pods('migrate'), pods);
+
+    const moved = [...readers, secret({ A: 'second' }), other('2')];
+    await app.deploy(moved, interruptAt(/^secret\/app updated/));
+    assert.match(await app.deploy(moved), /^ok.*run +job\/migrate +for secret\/app\n.*job\/migrate succeeded/s);
+    assert.match(await app.deploy(moved), /^ok\nNothing to change/);
   });
 
   test('a StatefulSet keeps its pods until the printed command runs', async () => {
@@ -342,90 +342,11 @@ describe('configuration', { concurrency: true }, () => {
   });
 });
 
-describe('the way back', { concurrency: true }, () => {
-  const imageOf = async (app: Releases, path: string) =>
-    (await app.request<Deployment>('GET', path)).spec?.template.spec?.containers[0]?.image;
-
-  test('it leads all workloads to the last good release, also after two broken ones', async () => {
-    const app = await newNamespace();
-    const others = (version: string) => [
-      workload('DaemonSet', 'agent', { version }),
-      workload('Deployment', 'worker', { version, container: readsSecret }),
-    ];
-    await ok(app.deploy([secret({ A: 'first' }), ...others('v1'), web({ container: { env: [{ name: 'OLD', value: '1' }] } })]));
-    const pods = await app.pods('web');
-
-    const broken = (version: string) => [secret({ A: 'second' }), ...others('v2'), web({ ...stuck, version })];
-    const first = await app.deploy(broken('v2'));
-    assert.match(
-      first,
-      /^failed.*--rollback=daemonset\/agent@\w+,deployment\/worker@\w+,deployment\/web@\w+\nStays changed: +secret\/app\n/s,
-    );
-    const second = await app.deploy(broken('v3'));
-    assert.equal(second.split('To go back')[1], first.split('To go back')[1]);
-
-    await ok(app.follow(second));
-    assert.deepEqual([await app.pods('web'), await imageOf(app, 'deployments/worker')], [pods, 'app:v1']);
-    assert.match(await app.follow(second), /^ok\nNothing to change/);
-
-    await ok(app.deploy([web({ version: 'v4' })]));
-    assert.doesNotMatch(JSON.stringify((await app.request<Deployment>('GET', 'deployments/web')).spec), /OLD/);
-  });
-
-  test('it frees a StatefulSet whose new pod never became ready', async () => {
-    const app = await newNamespace();
-    await ok(app.deploy([workload('StatefulSet', 'db')]));
-    assert.match(await app.follow(await app.deploy([workload('StatefulSet', 'db', stuck)])), /^ok.*pod\/db-0 deleted.*is ready/s);
-  });
-
-  test('a broken first release has none, and the next release repairs it', async () => {
-    const app = await newNamespace();
-    assert.doesNotMatch(await app.deploy([web(stuck)]), /^ok|rollback/);
-    assert.match(await app.deploy([web({ ...stuck, version: 'v2' })]), /no revision that is known to work/);
-    await ok(app.deploy([web()]));
-  });
-
-  test('a user who may only patch one Deployment releases it, goes back, and learns what is hidden', async () => {
-    const app = await newNamespace();
-    const rules = [
-      { apiGroups: ['apps'], resources: ['deployments'], resourceNames: ['web'], verbs: ['get', 'list', 'watch', 'patch'] },
-      { apiGroups: ['apps'], resources: ['replicasets'], verbs: ['list'] },
-    ];
-    const binding = { roleRef: { kind: 'Role', name: 'ci' }, subjects: [{ kind: 'ServiceAccount', name: 'ci' }] };
-    const rbac = 'rbac.authorization.k8s.io/v1';
-    const reader = (version: string) => web({ version, container: readsSecret });
-    await ok(
-      app.deploy([
-        manifest(rbac, 'RoleBinding', 'ci', binding),
-        manifest(rbac, 'Role', 'ci', { rules }),
-        secret({ A: '1' }),
-        reader('v1'),
-      ]),
-    );
-
-    const account = 'ci';
-    assert.match(
-      await app.deploy([secret({ A: '1' }), reader('v2')], { account }),
-      /^threw.*you may not read secret\/app; release only/s,
-    );
-    const output = await ok(app.deploy([reader('v2')], { account }));
-    assert.match(
-      output,
-      /whether another release is running, because you may not.*autoscalers, pods, secret\/app, which you may not read/s,
-    );
-
-    const failure = await app.deploy([web(stuck)], { account, timeoutMs: 500 });
-    assert.match(failure, /^failed.*You may not see its pods/s);
-    await ok(app.follow(failure, { account }));
-    assert.equal(await imageOf(app, 'deployments/web'), 'app:v2');
-  });
-});
-
 describe('a release that is interrupted at a write, and repeated', { concurrency: true }, () => {
   const objectsOf = (value: string, version: string) => [secret({ A: value }), job(version), web({ container: readsSecret })];
 
-  // The Secret, the Job's deletion and its creation, the Deployment, and the record of success.
-  for (const position of [1, 2, 3, 4, 5]) {
+  // The user's name, the record, the Secret, the Job's deletion and its creation, the Deployment, and the record of success.
+  for (const position of [2, 3, 4, 5, 6, 7]) {
     test(`ends as an uninterrupted one does: write ${position}`, async () => {
       const app = await newNamespace();
       await ok(app.deploy(objectsOf('first', 'done')));

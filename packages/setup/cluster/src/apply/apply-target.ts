@@ -25,6 +25,10 @@ export interface ApplyOptions {
   readonly keepsReplicas?: boolean | undefined;
   /** Fails with NotFound instead of creating the object. */
   readonly onlyUpdates?: boolean | undefined;
+  /** Annotations that are set but not recorded as applied, so that a later apply without them keeps them. */
+  readonly lastingAnnotations?: Readonly<Record<string, string>> | undefined;
+  /** A further manifest whose fields count as applied earlier, and are removed unless the object has them. */
+  readonly alsoApplied?: object | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -67,7 +71,9 @@ async function applyOnce(client: ApiClient, target: Target, options: ApplyOption
 
   // A manifest that was saved from a cluster has managedFields, which would overwrite the server's.
   const { managedFields: _, ...metadata } = object.metadata;
-  const desired = withLastApplied({ ...object, metadata });
+  const recorded = withLastApplied({ ...object, metadata });
+  const annotations = { ...recorded.metadata.annotations, ...options.lastingAnnotations };
+  const desired = { ...recorded, metadata: { ...recorded.metadata, annotations } };
   if (before === undefined) {
     const { resourceVersion: _version, ...newMetadata } = desired.metadata;
     // The cast is safe, because only fields whose value is null are removed.
@@ -79,7 +85,8 @@ async function applyOnce(client: ApiClient, target: Target, options: ApplyOption
   const model = definitions.find(
     ({ group, version, kind }) => group === type.group && version === type.version && kind === type.kind,
   )?.model;
-  const patch = threeWayPatch(model, { earlier: appliedEarlier(before), desired: { ...desired }, live: before });
+  const earlier = [...appliedEarlier(before), options.alsoApplied];
+  const patch = threeWayPatch(model, { earlier, desired: { ...desired }, live: before });
   const managedFields = handedOver(before);
   if (managedFields !== undefined && isRecord(patch['metadata'])) patch['metadata']['managedFields'] = managedFields;
   if (options.keepsReplicas && isRecord(patch['spec'])) delete patch['spec']['replicas'];

@@ -34,8 +34,10 @@ export function isAutoscaled(
     return scalers.some(({ manager = '' }) => manager.includes('controller-manager'));
   }
 
-  return autoscalers.some((autoscaler) => {
-    const scaled = fieldAt(autoscaler, 'spec', 'scaleTargetRef');
-    return textAt(scaled, 'kind') === named.type.kind && textAt(scaled, 'name') === named.name;
-  });
+  return autoscalers.some((autoscaler) => scales(autoscaler, named));
+}
+
+export function scales(autoscaler: KubernetesObject, { type, name }: Named): boolean {
+  const scaled = fieldAt(autoscaler, 'spec', 'scaleTargetRef');
+  return textAt(scaled, 'kind') === type.kind && textAt(scaled, 'name') === name;
 }

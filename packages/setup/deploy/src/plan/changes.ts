@@ -1,8 +1,9 @@
 import { equalJson, isRecord, type KubernetesObject, readJson } from '@flotilla/api';
 import { lastAppliedAnnotation } from '@flotilla/cluster';
 import { annotationOf, fieldAt, recordAt } from '../objects.js';
+import { applicationAnnotation } from '../record/application.js';
+import { pinnedImagesAnnotation } from './adopted-jobs.js';
 import { checksumKeyAnnotation, checksumsAnnotation } from './checksums.js';
-import { earlierRevisionAnnotation } from './way-back.js';
 
 type Path = readonly string[];
 
@@ -12,7 +13,12 @@ const maintained: readonly string[] = [
   'deprecated.daemonset.template.generation',
   'deployment.kubernetes.io/revision',
 ];
-const bookkeeping: readonly string[] = [checksumKeyAnnotation, checksumsAnnotation, earlierRevisionAnnotation];
+const bookkeeping: readonly string[] = [
+  checksumKeyAnnotation,
+  checksumsAnnotation,
+  applicationAnnotation,
+  pinnedImagesAnnotation,
+];
 /** Fields that only contain other fields, so that their names do not describe a change. */
 const wrappers: readonly string[] = ['spec', 'metadata', 'template', 'jobTemplate', 'containers', 'data', 'binaryData'];
 const detailsMax = 5;
@@ -74,6 +80,6 @@ export function changesUnder(paths: readonly Path[], ...prefix: Path): boolean {
 }
 
 /** Omits the annotations that a release adds for its own use. */
-export function withoutBookkeeping(paths: readonly Path[]): readonly Path[] {
+function withoutBookkeeping(paths: readonly Path[]): readonly Path[] {
   return paths.filter((path) => !bookkeeping.includes(path.at(-1) ?? ''));
 }

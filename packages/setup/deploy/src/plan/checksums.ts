@@ -1,7 +1,7 @@
 import { createHmac } from 'node:crypto';
 import { type KubernetesObject, withSortedKeys } from '@flotilla/api';
 import type { Target } from '@flotilla/cluster';
-import { annotationOf, kindOf, type Named, podSpecOf, recordAt, shortName, textAt, withField } from '../objects.js';
+import { annotationOf, isJob, kindOf, type Named, podSpecOf, recordAt, shortName, textAt, withField } from '../objects.js';
 import { referenceName, referencesOf } from './references.js';
 
 /**
@@ -9,7 +9,7 @@ import { referenceName, referencesOf } from './references.js';
  * checksum on a workload does not help to guess them.
  */
 export const checksumKeyAnnotation = 'flotilla.local/checksum-key';
-/** On a pod template or a StatefulSet: `secret/NAME=CHECKSUM,…`. */
+/** On a pod template, a StatefulSet or a Job: `secret/NAME=CHECKSUM,…`. */
 export const checksumsAnnotation = 'flotilla.local/configuration';
 
 const inTemplate = ['spec', 'template', 'metadata', 'annotations', checksumsAnnotation];
@@ -18,17 +18,18 @@ const checksumPaths: Readonly<Record<string, readonly string[]>> = {
   'Deployment.apps': inTemplate,
   'DaemonSet.apps': inTemplate,
   'StatefulSet.apps': ['metadata', 'annotations', checksumsAnnotation],
+  'Job.batch': ['metadata', 'annotations', checksumsAnnotation],
 };
 
 /** The Secrets and ConfigMaps that a workload reads, such as `secret/shop`. Empty for a kind that carries no checksums. */
-function namesReadBy(workload: Target): readonly string[] {
+export function namesReadBy(workload: Target): readonly string[] {
   if (checksumPaths[kindOf(workload)] === undefined) return [];
   return [...new Set(referencesOf(podSpecOf(workload, workload.object)).map(referenceName))].sort();
 }
 
 /** Whether a workload of the release will carry the checksum of this Secret or ConfigMap. */
 export function isTracked(configuration: Named, targets: readonly Target[]): boolean {
-  const neighbours = targets.filter(({ namespace }) => namespace === configuration.namespace);
+  const neighbours = targets.filter(({ namespace }) => namespace === configuration.namespace).filter((target) => !isJob(target));
   return neighbours.some((target) => namesReadBy(target).includes(shortName(configuration)));
 }
 
@@ -49,16 +50,18 @@ export function parseChecksums(text: string | undefined): ReadonlyMap<string, st
  * Gives a workload the checksums of what it reads. It keeps those of objects outside this release, so that releasing the
  * workload by itself restarts nothing.
  * @param configuration the release's Secrets and ConfigMaps, as they will be applied
+ * @param names those that count; by default all that it reads
  * @returns also the names of those for which the live workload has another checksum (`outdated`) or none (`untracked`)
  */
 export function withChecksums(
   workload: Target,
   live: KubernetesObject | undefined,
   configuration: readonly Target[],
+  names = namesReadBy(workload),
 ): { readonly object: KubernetesObject; readonly outdated: readonly string[]; readonly untracked: readonly string[] } {
   const path = checksumPaths[kindOf(workload)] ?? [];
   const earlier = parseChecksums(textAt(live, ...path));
-  const entries = namesReadBy(workload).flatMap((name) => {
+  const entries = names.flatMap((name) => {
     const own = configuration.find((other) => other.namespace === workload.namespace && shortName(other) === name);
     const checksum = own === undefined ? earlier.get(name) : checksumOf(own.object);
     return checksum === undefined ? [] : { name, checksum };

@@ -1,6 +1,6 @@
-import { definitions, hasReason, type KubernetesObject, resourceTypes } from '@flotilla/api';
+import { hasReason, type KubernetesObject, resourceTypes } from '@flotilla/api';
 import type { Target } from '@flotilla/cluster';
-import { identityOf, kindOf, listAt, type Named, nameIn, podSpecOf, recordAt, textAt } from '../objects.js';
+import { identityOf, isCustom, kindOf, listAt, type Named, nameIn, podSpecOf, recordAt, textAt } from '../objects.js';
 import { readLive } from '../session.js';
 import type { Checks } from './dry-run.js';
 import { referencesOf } from './references.js';
@@ -37,10 +37,6 @@ function dependenciesOf(user: Step): readonly Dependency[] {
   const isInEveryNamespace = (named: Named) =>
     ['ServiceAccount default', 'ConfigMap kube-root-ca.crt'].includes(`${kindOf(named)} ${named.name}`);
   return all.filter((dependency) => !isInEveryNamespace(dependency));
-}
-
-export function isCustom({ type }: Named): boolean {
-  return type.group !== 'gateway.networking.k8s.io' && definitions.every(({ group }) => group !== type.group);
 }
 
 /** Whether something in the release may create the dependency: an operator, a pod with permissions, or the issuer of a certificate. */

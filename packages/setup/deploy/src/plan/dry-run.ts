@@ -2,7 +2,9 @@ import { hasReason, type KubernetesObject, StatusError } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
 import { applyTarget, type Target } from '@flotilla/cluster';
 import { kindOf, nameIn, withField } from '../objects.js';
+import { applyWanted } from '../run/apply.js';
 import { ignoreForbidden, type Session } from '../session.js';
+import type { Wanted } from './step.js';
 import { typeDefinedBy } from './targets.js';
 
 /** What the checks of one release share and collect. */
@@ -20,11 +22,11 @@ export interface Checks {
  * @returns the object as it would be stored, or undefined if that depends on something that the release has yet to create
  * @throws StatusError or ConfigError if the object would be rejected
  */
-export async function dryRun(checks: Checks, target: Target, keepsReplicas = false): Promise<KubernetesObject | undefined> {
+export async function dryRun(checks: Checks, target: Wanted, keepsReplicas = false): Promise<KubernetesObject | undefined> {
   const { session, targets, warnings, unchecked } = checks;
   const name = nameIn(session.home, target);
   try {
-    const result = await applyTarget(session.client, target, { dryRun: true, keepsReplicas, signal: session.signal });
+    const result = await applyWanted(session, target, { dryRun: true, keepsReplicas });
     warnings.push(...result.warnings.map((warning) => `${name}: ${warning}`));
     return result.after;
   } catch (error) {
@@ -60,10 +62,8 @@ function isReportedMissing(error: StatusError, { type, name }: Target): boolean 
 async function dryRunWithoutNamespace(checks: Checks, target: Target): Promise<undefined> {
   const { session, targets, unchecked } = checks;
   const { namespace = '' } = target;
-  if (!targets.some((other) => kindOf(other) === 'Namespace' && other.name === namespace)) {
-    const manifest = `{ apiVersion: v1, kind: Namespace, metadata: { name: ${namespace} } }`;
-    throw new ConfigError(`namespace ${namespace} does not exist; to create it, add this manifest: ${manifest}`);
-  }
+  if (!targets.some((other) => kindOf(other) === 'Namespace' && other.name === namespace))
+    throw new ConfigError(`namespace ${namespace} does not exist`);
 
   // A node port or a cluster IP that is taken is invalid in any namespace, so those errors count too.
   await dryRunCreation(session, { ...target, namespace: 'default' }).catch(ignoreForbidden);

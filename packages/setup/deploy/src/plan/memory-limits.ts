@@ -1,6 +1,6 @@
 import { canonicalQuantity } from '@flotilla/api';
 import { correctedMemoryLimit } from '@flotilla/why';
-import { fieldAt, listAt, podSpecOf, shortName, textAt } from '../objects.js';
+import { containersOf, fieldAt, podSpecOf, shortName, textAt } from '../objects.js';
 import type { Step } from './step.js';
 
 /**
@@ -11,7 +11,7 @@ export function memoryLimitProblems(step: Step): readonly string[] {
   if (step.action === 'keep') return [];
 
   const podSpec = podSpecOf(step, step.object);
-  return [podSpec, ...listAt(podSpec, 'initContainers'), ...listAt(podSpec, 'containers')].flatMap((owner) => {
+  return [podSpec, ...containersOf(podSpec)].flatMap((owner) => {
     const limit = fieldAt(owner, 'resources', 'limits', 'memory');
     if (typeof limit !== 'string' && typeof limit !== 'number') return [];
 

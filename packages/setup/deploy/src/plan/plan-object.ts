@@ -1,18 +1,27 @@
 import { randomBytes } from 'node:crypto';
 import { hasReason, type Job, type KubernetesObject, type Persisted } from '@flotilla/api';
-import type { Target } from '@flotilla/cluster';
-import { annotationOf, fieldAt, isWorkload, kindOf, nameIn, rollingKinds, shortName, withAnnotation } from '../objects.js';
-import { observe } from '../wait/observe.js';
+import {
+  annotationOf,
+  fieldAt,
+  isWorkload,
+  kindOf,
+  nameIn,
+  rollingKinds,
+  shortName,
+  withAnnotation,
+  withField,
+} from '../objects.js';
+import { applicationAnnotation } from '../record/application.js';
 import { jobState } from '../wait/readiness.js';
-import { listRevisions } from '../wait/revisions.js';
 import { isAutoscaled, listAutoscalers } from './autoscalers.js';
-import { changedPaths, changesRecord, changesUnder, describeChanges, withoutBookkeeping } from './changes.js';
-import { checksumKeyAnnotation, isTracked, withChecksums } from './checksums.js';
+import { changedPaths, changesRecord, changesUnder, describeChanges } from './changes.js';
+import { checksumKeyAnnotation, isTracked, namesReadBy, withChecksums } from './checksums.js';
 import { type Checks, dryRun, dryRunCreation } from './dry-run.js';
-import type { Step } from './step.js';
-import { earlierRevisionAnnotation, noRevision, revisionToReturnTo } from './way-back.js';
+import { sharesImage } from './job-order.js';
+import { hasAddedProbe, withRecreateStrategy, withTcpProbe } from './safe-rollout.js';
+import type { Step, Wanted } from './step.js';
 
-export function plainStep(target: Target, live: Persisted | undefined): Step {
+export function plainStep(target: Wanted, live: Persisted | undefined): Step {
   return {
     ...target,
     action: live === undefined ? 'create' : 'update',
@@ -25,24 +34,23 @@ export function plainStep(target: Target, live: Persisted | undefined): Step {
     changesData: false,
     changesSpec: false,
     changedConfiguration: [],
-    earlierRevision: undefined,
-    isAtEarlierRevision: false,
   };
 }
 
-async function compare(checks: Checks, target: Target, live: Persisted | undefined, keepsReplicas = false): Promise<Step> {
+async function compare(checks: Checks, target: Wanted, live: Persisted | undefined, keepsReplicas = false): Promise<Step> {
   const after = await dryRun(checks, target, keepsReplicas);
   const step = { ...plainStep(target, live), keepsReplicas, result: after };
   if (live === undefined || after === undefined) return step;
 
   const paths = changedPaths(live, after);
   if (paths.length === 0 && changesRecord(live, after)) return { ...step, details: ['annotations'] };
+  const isAdopted = changesUnder(paths, 'metadata', 'annotations', applicationAnnotation);
   return {
     ...step,
     action: paths.length === 0 ? 'keep' : 'update',
-    details: describeChanges(paths, live, after),
+    details: [...(isAdopted ? ['adopt'] : []), ...describeChanges(paths, live, after)],
     changesTemplate: changesUnder(paths, 'spec', 'template'),
-    changesOutsideTemplate: withoutBookkeeping(paths).some((path) => !changesUnder([path], 'spec', 'template')),
+    changesOutsideTemplate: paths.some((path) => !changesUnder([path], 'spec', 'template')),
     changesData: changesUnder(paths, 'data') || changesUnder(paths, 'binaryData'),
     changesSpec: changesUnder(paths, 'spec'),
   };
@@ -53,7 +61,7 @@ function withLiveAnnotation(object: KubernetesObject, live: Persisted | undefine
   return value === undefined ? object : withAnnotation(object, key, value);
 }
 
-export async function planConfiguration(checks: Checks, target: Target, live: Persisted | undefined): Promise<Step> {
+export async function planConfiguration(checks: Checks, target: Wanted, live: Persisted | undefined): Promise<Step> {
   const object = withLiveAnnotation(target.object, live, checksumKeyAnnotation);
   const step = await compare(checks, { ...target, object }, live);
 
@@ -67,11 +75,26 @@ export async function planConfiguration(checks: Checks, target: Target, live: Pe
   return { ...step, object: keyed, action: 'update', details: ['annotations'] };
 }
 
-export async function planJob(checks: Checks, target: Target, live: Persisted<Job> | undefined): Promise<Step> {
-  if (fieldAt(target.object, 'spec', 'ttlSecondsAfterFinished') !== undefined) {
-    const name = nameIn(checks.session.home, target);
+/**
+ * A migration must run against the database that the site is about to use. So a Job counts as changed when configuration
+ * changes that a Deployment with its image reads too.
+ * @param configuration the steps of the release's Secrets and ConfigMaps
+ */
+export async function planJob(
+  checks: Checks,
+  written: Wanted,
+  live: Persisted<Job> | undefined,
+  configuration: readonly Step[],
+): Promise<Step> {
+  if (fieldAt(written.object, 'spec', 'ttlSecondsAfterFinished') !== undefined) {
+    const name = nameIn(checks.session.home, written);
     checks.warnings.push(`${name} has ttlSecondsAfterFinished, so every release after that time runs it again`);
   }
+
+  const deployments = checks.targets.filter((other) => kindOf(other) === 'Deployment.apps' && sharesImage(written, other));
+  const shared = namesReadBy(written).filter((name) => deployments.some((other) => namesReadBy(other).includes(name)));
+  const { object, ...checksums } = withChecksums(written, live, configuration, shared);
+  const target = { ...written, object };
   if (live === undefined) return compare(checks, target, live);
 
   const step = await compare(checks, target, live).catch((error: unknown) => {
@@ -80,52 +103,116 @@ export async function planJob(checks: Checks, target: Target, live: Persisted<Jo
     return { ...plainStep(target, live), changesSpec: true };
   });
 
+  const reason = reasonToRunAgain(step, live, changedAmong(checksums, target, configuration));
+  if (reason === undefined)
+    return jobState(live) === 'running' ? { ...step, action: 'await', details: ['has not finished'] } : step;
+
+  await dryRunCreation(checks.session, target);
+  return { ...step, action: 'replace', details: [reason] };
+}
+
+function reasonToRunAgain(
+  { changesSpec }: Step,
+  live: Persisted<Job>,
+  changedConfiguration: readonly string[],
+): string | undefined {
   const state = jobState(live);
-  const isBeingDeleted = live.metadata.deletionTimestamp !== undefined;
-  if (step.changesSpec || state === 'failed' || isBeingDeleted) {
-    await dryRunCreation(checks.session, target);
-    if (isBeingDeleted) return { ...step, action: 'replace', details: ['its earlier run is being deleted'] };
-    if (!step.changesSpec) return { ...step, action: 'replace', details: ['its last run failed'] };
-    return { ...step, action: 'replace', details: [state === 'running' ? 'changed; after its current run' : 'changed'] };
-  }
-  return state === 'running' ? { ...step, action: 'await', details: ['has not finished'] } : step;
+  const when = state === 'running' ? '; after its current run' : '';
+  if (live.metadata.deletionTimestamp !== undefined) return 'its earlier run is being deleted';
+  if (changesSpec) return `changed${when}`;
+  if (changedConfiguration.length > 0) return `for ${changedConfiguration.join(', ')}${when}`;
+  return state === 'failed' ? 'its last run failed' : undefined;
+}
+
+/** The Secrets and ConfigMaps that have changed since an object's pods were released, or that change now. */
+function changedAmong(
+  { outdated, untracked }: Omit<ReturnType<typeof withChecksums>, 'object'>,
+  { namespace }: Wanted,
+  configuration: readonly Step[],
+): readonly string[] {
+  const changing = configuration.filter((other) => other.changesData && other.namespace === namespace).map(shortName);
+  return [...outdated, ...untracked.filter((name) => changing.includes(name))];
 }
 
 /** @param configuration the steps of the release's Secrets and ConfigMaps */
 export async function planOther(
   checks: Checks,
-  target: Target,
+  target: Wanted,
   live: Persisted | undefined,
   configuration: readonly Step[],
 ): Promise<Step> {
+  const isScaled = await keepsReplicas(checks, target, live);
   if (!rollingKinds.includes(kindOf(target))) {
-    const step = await compare(checks, target, live, await keepsReplicas(checks, target, live));
+    const step = await compare(checks, target, live, isScaled);
     if (isWorkload(step) && step.changesTemplate)
       checks.warnings.push(`${nameIn(checks.session.home, step)} keeps its running pods; only a Deployment would replace them`);
     return step;
   }
 
-  const { object, outdated, untracked } = withChecksums(target, live, configuration);
-  if (live === undefined)
-    return compare(checks, { ...target, object: withAnnotation(object, earlierRevisionAnnotation, noRevision) }, live);
+  const { object, ...checksums } = withChecksums(target, live, configuration);
+  const isDeployment = kindOf(target) === 'Deployment.apps';
+  const step = await (isDeployment ? compareDeployment : compare)(checks, { ...target, object }, live, isScaled);
+  if (live === undefined) return step;
 
-  const carried = withLiveAnnotation(object, live, earlierRevisionAnnotation);
-  const step = await compare(checks, { ...target, object: carried }, live, await keepsReplicas(checks, target, live));
-
-  const changing = configuration.filter((other) => other.changesData && other.namespace === target.namespace).map(shortName);
-  const changedConfiguration = [...outdated, ...untracked.filter((name) => changing.includes(name))];
-  const effect = step.changesTemplate ? 'restart for' : 'no restart for';
+  const changedConfiguration = changedAmong(checksums, target, configuration);
   const details = [...step.details];
-  if (changedConfiguration.length > 0) details.push(`${effect} ${changedConfiguration.join(', ')}`);
-  if (details.length === 0 && untracked.length > 0)
-    details.push(`${step.changesTemplate ? 'restart once, to track' : 'track'} ${untracked.join(', ')}`);
+  if (changedConfiguration.length > 0)
+    details.push(`${step.changesTemplate ? 'restart' : 'no restart'} for ${changedConfiguration.join(', ')}`);
+  else if (checksums.untracked.length > 0)
+    details.push(`${step.changesTemplate ? 'restart' : 'no restart'} to track ${checksums.untracked.join(', ')}`);
+  return { ...step, details, changedConfiguration };
+}
 
-  return withWayBack(checks, { ...step, details, changedConfiguration }, live);
+async function compareDeployment(checks: Checks, written: Wanted, live: Persisted | undefined, isScaled: boolean): Promise<Step> {
+  const recreating = await withRecreateStrategy(checks, written, live, isScaled);
+  const target = { ...written, object: recreating ?? written.object };
+  const probed = await withTcpProbe(checks, target, live);
+
+  // The probe is not worth a restart of its own.
+  const plain = probed !== undefined && hasAddedProbe(live) ? undefined : await compare(checks, target, live, isScaled);
+  const keepsPods = plain !== undefined && live !== undefined && !plain.changesTemplate;
+  const step =
+    plain !== undefined && (probed === undefined || keepsPods)
+      ? plain
+      : await compare(checks, { ...target, ...probed }, live, isScaled);
+
+  const details = [...step.details];
+  if (hasAddedProbe(step.object) && !hasAddedProbe(live)) details.push(`adds a readiness probe for port ${probed?.port}`);
+  if (recreating !== undefined && step.changesTemplate) details.push('stops before it starts again, because of its claim');
+  return { ...step, details };
+}
+
+/**
+ * Plans the return of an object to a snapshot.
+ * @param configuration the steps of the Secrets and ConfigMaps that return with it
+ * @param restartsReaders whether pods that would otherwise stay must restart for changed configuration
+ */
+export async function planSnapshot(
+  checks: Checks,
+  target: Wanted,
+  live: Persisted | undefined,
+  configuration: readonly Step[],
+  restartsReaders: boolean,
+): Promise<Step> {
+  const isScaled = await keepsReplicas(checks, target, live);
+  const step = await compare(checks, target, live, isScaled);
+  const changed = changedAmong({ outdated: [], untracked: namesReadBy(target) }, target, configuration);
+  if (!restartsReaders || live === undefined || step.changesTemplate || changed.length === 0) return step;
+  if (kindOf(target) === 'StatefulSet.apps') return { ...step, changedConfiguration: changed };
+
+  const object = withRestart(target.object, checks.session.client.clock.wallMs());
+  return { ...(await compare(checks, { ...target, object }, live, isScaled)), details: [`restart for ${changed.join(', ')}`] };
+}
+
+/** As `kubectl rollout restart` does. */
+export function withRestart<T>(workload: T, nowMs: number): T {
+  const path = ['spec', 'template', 'metadata', 'annotations', 'kubectl.kubernetes.io/restartedAt'];
+  return withField(workload, path, new Date(nowMs).toISOString());
 }
 
 async function keepsReplicas(
   { session, targets, hidden }: Checks,
-  target: Target,
+  target: Wanted,
   live: Persisted | undefined,
 ): Promise<boolean> {
   if (live === undefined || fieldAt(live, 'spec', 'replicas') === undefined) return false;
@@ -133,15 +220,4 @@ async function keepsReplicas(
   const autoscalers = await listAutoscalers(session, target.namespace, targets);
   if (autoscalers === undefined) hidden.push('autoscalers');
   return isAutoscaled(target, live, autoscalers);
-}
-
-async function withWayBack({ session, hidden }: Checks, step: Step, live: Persisted): Promise<Step> {
-  const [revisions = [], observation] = await Promise.all([listRevisions(session, step, live), observe(session, step, live)]);
-  if (observation.pods === undefined) hidden.push('pods');
-
-  const revision = revisionToReturnTo(live, revisions, observation, step.changesTemplate);
-  const isAtEarlierRevision = revision === revisions.at(-1)?.id;
-  const hasWayBack = revision !== noRevision && (step.changesTemplate || !isAtEarlierRevision);
-  const object = step.changesTemplate ? withAnnotation(step.object, earlierRevisionAnnotation, revision) : step.object;
-  return { ...step, object, earlierRevision: hasWayBack ? revision : undefined, isAtEarlierRevision };
 }

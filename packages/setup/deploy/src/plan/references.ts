@@ -1,4 +1,4 @@
-import { fieldAt, listAt, textAt } from '../objects.js';
+import { containersOf, fieldAt, listAt, textAt } from '../objects.js';
 
 /** A pod's use of a Secret or ConfigMap. */
 export interface Reference {
@@ -11,7 +11,7 @@ export interface Reference {
 
 /** Everything that a pod reads through `env`, `envFrom`, volumes and projected volumes. */
 export function referencesOf(podSpec: unknown): readonly Reference[] {
-  const containers = [...listAt(podSpec, 'initContainers'), ...listAt(podSpec, 'containers')];
+  const containers = containersOf(podSpec);
   const variables = containers.flatMap((container) => listAt(container, 'env')).map((entry) => fieldAt(entry, 'valueFrom'));
   const sources = containers.flatMap((container) => listAt(container, 'envFrom'));
   const volumes = listAt(podSpec, 'volumes').flatMap((volume) => [volume, ...listAt(volume, 'projected', 'sources')]);

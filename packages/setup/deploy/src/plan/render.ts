@@ -1,22 +1,41 @@
-import { fieldAt, isJob, nameIn } from '../objects.js';
+import { fieldAt, isJob, type Named, nameIn } from '../objects.js';
 import type { Action, Plan, Step } from './step.js';
 
 const verbs: Readonly<Record<Action, string>> = { create: 'create', update: 'update', replace: 'run', await: 'wait', keep: '' };
 
-/** @param images what will be loaded, one line each */
-export function renderPlan(home: string, { steps, warnings, unchecked }: Plan, images: readonly string[]): readonly string[] {
+/** A line of the plan for an object that has no step. */
+export interface Row {
+  readonly verb: 'remove' | 'keep';
+  readonly object: Named;
+  readonly details: string;
+}
+
+interface Extras {
+  /** Such as "release 4 of shop". */
+  readonly title: string;
+  /** What will be loaded, one line each. */
+  readonly images?: readonly string[];
+  readonly rows: readonly Row[];
+}
+
+export function renderPlan(
+  home: string,
+  { steps, warnings, unchecked }: Plan,
+  { title, images = [], rows }: Extras,
+): readonly string[] {
   const active = steps.filter(({ action }) => action !== 'keep');
-  const width = Math.max(...active.map((step) => nameIn(home, step).length));
-  const rows = active.map(
-    (step) => `  ${verbOf(step).padEnd(7)} ${nameIn(home, step).padEnd(width)}  ${step.details.join(', ')}`,
+  const all = [...active.map((step) => ({ verb: verbOf(step), object: step, details: step.details.join(', ') })), ...rows];
+  const width = Math.max(...all.map(({ object }) => nameIn(home, object).length));
+  const table = all.map(({ verb, object, details }) =>
+    `  ${verb.padEnd(7)} ${nameIn(home, object).padEnd(width)}  ${details}`.trimEnd(),
   );
 
   const keptCount = steps.length - active.length;
-  const lines = [...images.map((line) => `  image   ${line}`), ...rows.map((row) => row.trimEnd())];
+  const lines = [...images.map((line) => `  image   ${line}`), ...table];
   if (keptCount > 0) lines.push(`  ${keptCount} unchanged`);
 
   return [
-    ...(active.length === 0 ? [`Nothing to change in namespace ${home}.`] : [`Plan for namespace ${home}:`, ...lines]),
+    ...(all.length === 0 ? [`Nothing to change in namespace ${home}.`] : [`Plan for ${title} in namespace ${home}:`, ...lines]),
     ...warnings.map((warning) => `Warning: ${warning}`),
     ...unchecked.map((subject) => `Not checked: ${subject}`),
   ];

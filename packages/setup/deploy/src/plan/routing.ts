@@ -1,7 +1,7 @@
-import { matchesLabelSelector, resourceTypes } from '@flotilla/api';
-import { fieldAt, identityOf, kindOf, listAt, nameIn, recordAt, textAt } from '../objects.js';
-import { readLive } from '../session.js';
-import { asForbidden, isCustom } from './dependencies.js';
+import { resourceTypes } from '@flotilla/api';
+import { fieldAt, findSame, isCustom, kindOf, listAt, nameIn, recordAt, selectsPodsOf, textAt } from '../objects.js';
+import { listLive, readLive } from '../session.js';
+import { asForbidden } from './dependencies.js';
 import type { Checks } from './dry-run.js';
 import type { Step } from './step.js';
 
@@ -14,9 +14,10 @@ export async function checkRouting(checks: Checks, steps: readonly Step[]): Prom
   if (steps.some(isCustom)) return [];
 
   const checked = steps.filter(({ action }) => action !== 'keep');
+  const ingresses = checked.filter((step) => kindOf(step) === 'Ingress.networking.k8s.io');
   const problems = await Promise.all([
     ...checked.filter((step) => kindOf(step) === 'Service').map((step) => selectorProblems(checks, step, steps)),
-    ...checked.filter((step) => kindOf(step) === 'Ingress.networking.k8s.io').map((step) => backendProblems(checks, step, steps)),
+    ...ingresses.flatMap((step) => [backendProblems(checks, step, steps), classProblems(checks, step, steps)]),
   ]);
   return problems.flat();
 }
@@ -28,8 +29,8 @@ async function selectorProblems(
 ): Promise<readonly string[]> {
   const selectorOf = (object: unknown) =>
     Object.fromEntries(Object.entries(recordAt(object, 'spec', 'selector')).map(([key, value]) => [key, String(value)]));
-  const selectsOwnPods = (matchLabels: Readonly<Record<string, string>>) =>
-    steps.some((step) => step.namespace === service.namespace && matchesLabelSelector({ matchLabels }, podLabelsOf(step)));
+  const selectsOwnPods = (selector: Readonly<Record<string, string>>) =>
+    steps.some((step) => step.namespace === service.namespace && selectsPodsOf({ spec: { selector } }, step, step.object));
 
   const selector = selectorOf(service.result ?? service.object);
   const labelSelector = Object.entries(selector)
@@ -50,10 +51,18 @@ async function selectorProblems(
   return [];
 }
 
-function podLabelsOf(step: Step): Readonly<Record<string, string>> {
-  const templateOwner = fieldAt(step.object, 'spec', 'jobTemplate') ?? step.object;
-  const template = kindOf(step) === 'Pod' ? step.object : fieldAt(templateOwner, 'spec', 'template');
-  return recordAt(template, 'metadata', 'labels') as Record<string, string>; // other values only fail to match
+/** An Ingress with a class that no controller has is not served at all. */
+async function classProblems({ session }: Checks, ingress: Step, steps: readonly Step[]): Promise<readonly string[]> {
+  const name = textAt(ingress.object, 'spec', 'ingressClassName');
+  const named = { type: resourceTypes.ingressClasses, name: name ?? '', namespace: undefined };
+  if (!name || findSame(steps, named) !== undefined) return [];
+
+  const classes = await listLive(session, resourceTypes.ingressClasses, undefined);
+  if (classes === undefined || findSame(classes, named) !== undefined) return [];
+  const existing = classes.map((other) => other.name).join(', ') || 'none';
+  return [
+    `${nameIn(session.home, ingress)} needs the IngressClass ${name}, but the cluster has ${existing}; change or remove ingressClassName`,
+  ];
 }
 
 async function backendProblems({ session }: Checks, ingress: Step, steps: readonly Step[]): Promise<readonly string[]> {
@@ -66,7 +75,7 @@ async function backendProblems({ session }: Checks, ingress: Step, steps: readon
     if (!name) continue;
 
     const named = { type: resourceTypes.services, name, namespace: ingress.namespace };
-    const own = steps.find((step) => identityOf(step) === identityOf(named));
+    const own = findSame(steps, named);
     const service = own?.object ?? (await readLive(session, named).catch(asForbidden));
     if (service === 'forbidden') continue;
 

@@ -4,8 +4,18 @@ import type { Target } from '@flotilla/cluster';
 /** `replace` and `await` are for Jobs. */
 export type Action = 'create' | 'update' | 'replace' | 'await' | 'keep';
 
+/** An object as a release or a rollback wants it. */
+export interface Wanted extends Target {
+  /** The value of `applicationAnnotation`. Without one, the object stays with the application that it has. */
+  readonly mark?: string | undefined;
+  /** Whether `object` is a recorded version instead of a manifest. */
+  readonly isSnapshot?: boolean;
+  /** See `ApplyOptions`. */
+  readonly alsoApplied?: object | undefined;
+}
+
 /** What a release does with one object. Its `object` is what will be applied. */
-export interface Step extends Target {
+export interface Step extends Wanted {
   readonly action: Action;
   /** The object as the plan found it. */
   readonly live: Persisted | undefined;
@@ -23,14 +33,14 @@ export interface Step extends Target {
   readonly changesData: boolean;
   /** The Secrets and ConfigMaps that have changed since the workload's pods were released. */
   readonly changedConfiguration: readonly string[];
-  /** The revision of a workload to go back to, unless that is the one which this step asks for. */
-  readonly earlierRevision: string | undefined;
-  /** Whether the workload has that revision until this step is applied. */
-  readonly isAtEarlierRevision: boolean;
 }
 
 export interface Plan {
   readonly steps: readonly Step[];
   readonly warnings: readonly string[];
   readonly unchecked: readonly string[];
+}
+
+export function changesObject({ action }: Step): boolean {
+  return action !== 'keep' && action !== 'await';
 }

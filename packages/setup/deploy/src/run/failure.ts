@@ -1,6 +1,7 @@
 import { errorMessage } from '@flotilla/base';
 import { type Fix, renderReport } from '@flotilla/why';
 import { countAt, isJob, kindOf, nameIn, shortName, textAt } from '../objects.js';
+import type { Step } from '../plan/step.js';
 import type { Session } from '../session.js';
 import { lacksProbe } from '../wait/judge.js';
 import { NotReadyError } from '../wait/problems.js';
@@ -42,7 +43,7 @@ function noteLines(session: Session, { subject, observation, isTimeout }: NotRea
 
   if (pods === undefined)
     lines.push(`You may not see its pods or their logs. Someone who may finds the cause with: ${commandOn('why')}`);
-  if (isTimeout) lines.push('It continues in the cluster. To keep waiting, repeat this command, or raise --timeout.');
+  if (isTimeout) lines.push('If it only needs more time, repeat this command with a longer --timeout.');
   if (isJob(subject) && readiness.state === 'waiting')
     lines.push(`${name} has not ended, and the cluster keeps trying to run it. To stop it: ${commandOn('delete')}`);
 
@@ -52,4 +53,16 @@ function noteLines(session: Session, { subject, observation, isTimeout }: NotRea
   if (isRolling && hasHadPods && hasOnlyNewPods && lacksProbe(object))
     lines.push(`The earlier pods of ${name} are gone. With a readinessProbe, they would have kept serving.`);
   return lines;
+}
+
+/** A StatefulSet's pods are not restarted for their configuration, because that takes a database down. */
+export function restartLines(session: Session, steps: readonly Step[]): readonly string[] {
+  const outdated = steps.filter(
+    (step) => kindOf(step) === 'StatefulSet.apps' && step.changedConfiguration.length > 0 && !step.changesTemplate,
+  );
+  return outdated.map((step) => {
+    const name = nameIn(session.home, step);
+    const command = session.command('deploy', '-n', session.home, `--restart=${name}`);
+    return `${name} is not restarted for ${step.changedConfiguration.join(', ')}. To restart it: ${command}`;
+  });
 }

@@ -1,42 +1,46 @@
 import type { Persisted } from '@flotilla/api';
-import { isJob, isWorkload, nameIn } from '../objects.js';
+import { isJob, isWorkload, kindOf, nameIn } from '../objects.js';
 import type { Step } from '../plan/step.js';
-import type { Session } from '../session.js';
+import { type Live, outlasting, type Session } from '../session.js';
 import { type Awaited, waitUntilReady } from '../wait/wait.js';
-import { deleteJob, finishEarlierRun, updateEndedJob, write } from './write.js';
+import { deleteBlockingPods } from './blocking-pods.js';
+import { deleteObject, finishEarlierRun, updateEndedJob, write } from './write.js';
+
+export interface Progress {
+  /** Receives the steps that have changed something, each with the object as it was stored. */
+  readonly written: Map<Step, Persisted>;
+  /** Whether the running pods are known to be broken, so that nothing is lost by deleting them. */
+  readonly replacesBrokenPods: boolean;
+  /** Called after a Namespace was written. */
+  onNamespace?(name: string): Promise<void>;
+}
 
 /**
  * Carries out the steps in order, and waits for all workloads.
- * @param written receives the steps that have changed something
- * @param afterWrite is called for each object that was written
  * @throws NotReadyError, StatusError or ConfigError
  */
 export async function runSteps(
   session: Session,
   steps: readonly Step[],
-  written: Step[],
-  afterWrite: (step: Step) => Promise<void>,
+  { written, replacesBrokenPods, onNamespace }: Progress,
 ): Promise<void> {
-  const record = async (step: Step): Promise<void> => {
-    written.push(step);
-    await afterWrite(step);
-  };
-
   const apply = async (step: Step): Promise<Persisted> => {
     const stored = await write(session, step);
-    await record(step);
+    written.set(step, stored);
+    if (kindOf(step) === 'Namespace') await onNamespace?.(step.name);
     return stored;
   };
 
   const runJob = async (step: Step) => {
     const { live } = step;
     if (live !== undefined) {
-      const runsAgain = await finishEarlierRun(session, step, live, written.length > 0);
+      const runsAgain = await finishEarlierRun(session, step, live, written.size > 0);
       if (!runsAgain) {
-        if (step.changesOutsideTemplate && (await updateEndedJob(session, step))) await record(step);
+        const updated = step.changesOutsideTemplate ? await updateEndedJob(session, step) : undefined;
+        if (updated !== undefined) written.set(step, updated);
         return;
       }
-      await deleteJob(session, step, live);
+      await deleteObject(session, { ...step, live });
     }
     const stored = await apply(step);
     await waitUntilReady(session, [{ ...step, stored, hasNewPods: true }], true);
@@ -45,7 +49,7 @@ export async function runSteps(
   let workloads: Awaited[] = [];
   for (const step of steps) {
     if (isJob(step) && ['create', 'replace', 'await'].includes(step.action)) {
-      await waitUntilReady(session, workloads, written.length > 0);
+      await waitUntilReady(session, workloads, written.size > 0);
       workloads = workloads.map((workload) => ({ ...workload, hasNewPods: false }));
       await runJob(step);
       continue;
@@ -53,9 +57,24 @@ export async function runSteps(
 
     const stored = step.action === 'keep' ? step.live : await apply(step);
     const hasNewPods = isWorkload(step) && (step.action === 'create' || step.changesTemplate);
-    if (isWorkload(step) && stored !== undefined) workloads.push({ ...step, stored, hasNewPods });
+    if (isWorkload(step) && stored !== undefined) {
+      const workload = { ...step, stored, hasNewPods };
+      workloads.push(workload);
+      // An interruption may have come between the new template and this deletion.
+      if (step.changesTemplate || replacesBrokenPods)
+        await outlasting(session, () => deleteBlockingPods(session, workload, replacesBrokenPods));
+    }
     if (step.action !== 'keep' && !hasNewPods)
       session.print(`${nameIn(session.home, step)} ${step.action === 'create' ? 'created' : 'updated'}`);
   }
-  await waitUntilReady(session, workloads, written.length > 0);
+  await waitUntilReady(session, workloads, written.size > 0);
+}
+
+/** @param removed receives each object as soon as its deletion begins */
+export async function removeObjects(session: Session, objects: readonly Live[], removed: Live[] = []): Promise<void> {
+  for (const object of objects) {
+    removed.push(object);
+    await deleteObject(session, object);
+    session.print(`${nameIn(session.home, object)} removed`);
+  }
 }

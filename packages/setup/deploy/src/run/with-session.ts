@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import { urlHost } from '@flotilla/base';
 import { Redactor } from '../redact.js';
-import type { Session } from '../session.js';
+import { outlasting, type Session } from '../session.js';
 import { ReleaseLocks } from './lock.js';
 
 export interface SessionOptions extends Pick<Session, 'client' | 'signal' | 'timeoutMs' | 'print' | 'command'> {
@@ -9,6 +9,8 @@ export interface SessionOptions extends Pick<Session, 'client' | 'signal' | 'tim
   readonly namespace: string | undefined;
   readonly isDryRun: boolean;
   printError(text: string): void;
+  /** Undefined if the command does not run in a terminal. */
+  readonly ask?: ((question: string) => Promise<boolean>) | undefined;
 }
 
 export interface Locked extends Session {
@@ -48,7 +50,7 @@ export async function withSession<T>(
     }
 
     const lockCreated = async (namespace: string) => {
-      if (missing.includes(namespace)) await locks.acquire(namespace);
+      if (missing.includes(namespace)) await outlasting({ client, signal }, () => locks.acquire(namespace));
     };
     const apiHost = urlHost(new URL(client.transport.server));
     return await work({ client, apiHost, signal, home, timeoutMs, redactor, print, command, unlocked, lockCreated });

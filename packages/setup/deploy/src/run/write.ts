@@ -1,31 +1,27 @@
 import { hasReason, ignoreNotFound, type Job, type Persisted, podIsTerminal } from '@flotilla/api';
 import { NotYet, ProgressDeadline, retry, waitFor } from '@flotilla/base';
 import { isTransientError } from '@flotilla/client';
-import { applyTarget } from '@flotilla/cluster';
-import { kindOf, type Named, nameIn } from '../objects.js';
+import { kindOf, type Named, nameIn, podSpecOf } from '../objects.js';
 import type { Step } from '../plan/step.js';
-import { readLive, type Session } from '../session.js';
+import { isOutage, type Live, outlasting, readLive, type Session } from '../session.js';
 import { NotReadyError } from '../wait/problems.js';
 import { conditionOf, jobState } from '../wait/readiness.js';
 import { waitUntilReady } from '../wait/wait.js';
+import { applyWanted } from './apply.js';
 
 const attemptsMax = 20;
 const retryDelayMs = 500;
 const pollMs = 100;
 
-/** Repeats an idempotent request, so that a release outlasts a short outage of the API. */
-export function repeating<T>({ client, signal }: Session, request: () => Promise<T>): Promise<T> {
-  return retry(
-    request,
-    (error, failures) => (failures < attemptsMax && isRetryable(error) ? retryDelayMs : undefined),
-    client.clock,
-    signal,
-  );
+/** Repeats a write that may need something which an earlier step has only just created, such as a webhook. */
+function repeating<T>(session: Session, request: () => Promise<T>): Promise<T> {
+  const delayAfter = (error: unknown, failures: number) =>
+    failures < attemptsMax && isRetryable(error) ? retryDelayMs : undefined;
+  return retry(() => outlasting(session, request), delayAfter, session.client.clock, session.signal);
 }
 
 export async function write(session: Session, step: Step): Promise<Persisted> {
-  const { client, signal } = session;
-  const { after } = await repeating(session, () => applyTarget(client, step, { keepsReplicas: step.keepsReplicas, signal }));
+  const { after } = await repeating(session, () => applyWanted(session, step, { keepsReplicas: step.keepsReplicas }));
 
   if (kindOf(step) === 'CustomResourceDefinition.apiextensions.k8s.io')
     await waitForObject(session, step, 'to be established', (live) => conditionOf(live, 'Established') !== undefined);
@@ -34,18 +30,16 @@ export async function write(session: Session, step: Step): Promise<Persisted> {
 
 /**
  * Updates a Job that has ended. If its time to live has deleted it, it is not created, because that would run it again.
- * @returns whether it still existed
+ * @returns undefined if it no longer existed
  */
-export async function updateEndedJob(session: Session, step: Step): Promise<boolean> {
-  const { client, signal } = session;
-  const update = () => applyTarget(client, step, { onlyUpdates: true, signal }).catch(ignoreNotFound);
-  return (await repeating(session, update)) !== undefined;
+export async function updateEndedJob(session: Session, step: Step): Promise<Persisted | undefined> {
+  return (await repeating(session, () => applyWanted(session, step, { onlyUpdates: true }).catch(ignoreNotFound)))?.after;
 }
 
 function isRetryable(error: unknown): boolean {
   // A new namespace gets its ServiceAccount a moment later, and only the message says that a pod was rejected for that.
   const lacksAccount = hasReason(error, 'Forbidden') && /serviceaccount "default" not found/.test(error.message);
-  return lacksAccount || isTransientError(error) || hasReason(error, 'Conflict', 'NotFound');
+  return lacksAccount || (isTransientError(error) && !isOutage(error)) || hasReason(error, 'Conflict', 'NotFound');
 }
 
 /**
@@ -81,12 +75,15 @@ function hasRunEnded({ observation, isTimeout }: NotReadyError): boolean {
   return observation?.readiness.state === 'failed' || (isIdle && !isTimeout);
 }
 
-/** Deletes a Job, and waits until it and its pods are gone. */
-export async function deleteJob(session: Session, step: Step, { metadata: { uid } }: Persisted): Promise<void> {
+/** Deletes an object, and waits until it and its pods are gone. */
+export async function deleteObject(session: Session, object: Live): Promise<void> {
   const { client, signal } = session;
-  const options = { namespace: step.namespace, propagationPolicy: 'Foreground', preconditions: { uid }, signal } as const;
-  await client.resource(step.type).delete(step.name, options).catch(ignoreNotFound);
-  await waitForObject(session, step, 'and its pods to be deleted', (live) => live?.metadata.uid !== uid);
+  const { uid } = object.live.metadata;
+  // The garbage collector must confirm a deletion in the foreground, which only costs time for an object without pods.
+  const propagationPolicy = podSpecOf(object, object.live) === undefined ? 'Background' : 'Foreground';
+  const options = { namespace: object.namespace, propagationPolicy, preconditions: { uid }, signal } as const;
+  await outlasting(session, () => client.resource(object.type).delete(object.name, options).catch(ignoreNotFound));
+  await waitForObject(session, object, 'to be deleted', (live) => live?.metadata.uid !== uid);
 }
 
 export async function waitForObject(

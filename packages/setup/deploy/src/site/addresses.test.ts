@@ -2,18 +2,27 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Ingress, Persisted, Service } from '@flotilla/api';
 import { stored } from '../testing/objects.js';
-import { type Entrance, ingressAddresses, routeAddresses, serviceAddresses } from './addresses.js';
+import {
+  type Entrance,
+  ingressAddresses,
+  routeAddresses,
+  type SiteAddress,
+  serviceAddresses,
+  withResolutionNote,
+} from './addresses.js';
 
 const local: Entrance = { kind: 'local', nodeAddress: '127.0.0.1' };
 const compose: Entrance = { kind: 'compose', nodeAddress: '127.0.0.1' };
 const machines: Entrance = { kind: 'machines', nodeAddress: '203.0.113.11' };
+const shown = (entrance: Entrance, addresses: readonly SiteAddress[] | undefined) =>
+  addresses?.map((one) => withResolutionNote(one, entrance));
 const servedAt = (ip: string, ...ports: number[]) => ({
   loadBalancer: { ingress: [{ ip, ports: ports.map((port) => ({ port })) }] },
 });
 
 test('an Ingress is shown where its user reaches it', () => {
   const urls = (host: string, status: object, entrance: Entrance) =>
-    ingressAddresses(stored('Ingress', { spec: { rules: [{ host }] }, status }) as Persisted<Ingress>, entrance);
+    shown(entrance, ingressAddresses(stored('Ingress', { spec: { rules: [{ host }] }, status }) as Persisted<Ingress>, entrance));
   const inDocker = servedAt('172.31.240.21', 30_081, 30_082);
 
   assert.deepEqual(urls('shop.localhost', inDocker, compose), ['http://shop.localhost:30081/']);
@@ -35,7 +44,9 @@ test('a Service is shown at its node ports, or at its load balancer', () => {
     { port: 53, nodePort: 30_003, protocol: 'UDP' },
   ];
   const urls = (type: string, status: object, entrance: Entrance) =>
-    serviceAddresses(stored('Service', { spec: { type, ports }, status }) as Persisted<Service>, entrance)?.join(' ');
+    shown(entrance, serviceAddresses(stored('Service', { spec: { type, ports }, status }) as Persisted<Service>, entrance))?.join(
+      ' ',
+    );
 
   assert.equal(urls('NodePort', {}, machines), 'http://203.0.113.11:30001/ tcp://203.0.113.11:30002 udp://203.0.113.11:30003');
   assert.equal(
@@ -53,11 +64,14 @@ test('a route is shown at the listeners that take its names, by HTTPS if there i
   ];
   const urls = (host: string, reason: string, entrance: Entrance, parent = {}) => {
     const status = { addresses: [{ value: '127.9.0.1' }], conditions: [{ type: 'flotilla.local/SharedAddress', reason }] };
-    return routeAddresses(
-      stored('HTTPRoute', { spec: { hostnames: [host] } }),
-      parent,
-      stored('Gateway', { spec: { listeners }, status }),
+    return shown(
       entrance,
+      routeAddresses(
+        stored('HTTPRoute', { spec: { hostnames: [host] } }),
+        parent,
+        stored('Gateway', { spec: { listeners }, status }),
+        entrance,
+      ),
     );
   };
 

@@ -8,20 +8,30 @@ export interface Entrance {
   readonly nodeAddress: string;
 }
 
+export interface SiteAddress {
+  readonly url: string;
+  /** Where the URL's host is served, whether or not its name resolves to that. */
+  readonly address: string;
+  /** The address inside Docker's network, for a command that runs in a container of Compose. */
+  readonly innerAddress?: string;
+}
+
 const gatewayNodePorts: Readonly<Record<number, number>> = { 80: 30_081, 443: 30_082 };
 /** Mail, SSH, DNS, message queues and databases. */
 const nonHttpPorts: readonly number[] = [22, 25, 53, 587, 1433, 1883, 3306, 5432, 5672, 6379, 9092, 11_211, 27_017];
 
 /** @returns undefined while the Ingress has no address */
-export function ingressAddresses(ingress: Ingress, entrance: Entrance): readonly string[] | undefined {
+export function ingressAddresses(ingress: Ingress, entrance: Entrance): readonly SiteAddress[] | undefined {
   const address = loadBalancerAddress(ingress);
   if (address === undefined) return undefined;
 
   // Docker publishes the nodes' ports on the loopback address.
   const published = entrance.kind === 'compose' ? entrance.nodeAddress : address;
-  return ingressUrls(ingress).map((url) =>
-    withResolutionNote(url.replace(`//${bracketed(address)}`, `//${bracketed(published)}`), published, entrance),
-  );
+  return ingressUrls(ingress).map((url) => ({
+    url: url.replace(`//${bracketed(address)}`, `//${bracketed(published)}`),
+    address: published,
+    ...(published !== address && { innerAddress: address }),
+  }));
 }
 
 /** @returns undefined while the Gateway has no address */
@@ -30,7 +40,7 @@ export function routeAddresses(
   parent: unknown,
   gateway: KubernetesObject,
   entrance: Entrance,
-): readonly string[] | undefined {
+): readonly SiteAddress[] | undefined {
   const sharing = listAt(gateway, 'status', 'conditions').find(
     (entry) => textAt(entry, 'type') === 'flotilla.local/SharedAddress',
   );
@@ -55,7 +65,7 @@ export function routeAddresses(
 
     const scheme = secure.length > 0 ? 'https' : 'http';
     const urls = hostsOf(route, listener).map((host) => urlOf(scheme, host || address, nodePort ?? countAt(listener, 'port')));
-    return urls.map((url) => withResolutionNote(url, address, entrance));
+    return urls.map((url) => ({ url, address }));
   });
 }
 
@@ -74,14 +84,15 @@ function hostsOf(route: KubernetesObject, listener: unknown): readonly string[] 
 }
 
 /** @returns undefined while a LoadBalancer has no address */
-export function serviceAddresses(service: Service, entrance: Entrance): readonly string[] | undefined {
+export function serviceAddresses(service: Service, entrance: Entrance): readonly SiteAddress[] | undefined {
   const { type, ports = [] } = service.spec;
+  const at = (address: string, port: ServicePort, number: number) => ({ url: urlOf(schemeOf(port), address, number), address });
   // Under Compose, use the node ports: a LoadBalancer's address is inside Docker's network, which only Linux can reach.
   if (type === 'NodePort' || entrance.kind === 'compose')
-    return ports.flatMap((port) => (port.nodePort ? urlOf(schemeOf(port), entrance.nodeAddress, port.nodePort) : []));
+    return ports.flatMap((port) => (port.nodePort ? at(entrance.nodeAddress, port, port.nodePort) : []));
 
   const address = loadBalancerAddress(service);
-  return address === undefined ? undefined : ports.map((port) => urlOf(schemeOf(port), address, port.port));
+  return address === undefined ? undefined : ports.map((port) => at(address, port, port.port));
 }
 
 function loadBalancerAddress({ status }: Ingress | Service): string | undefined {
@@ -102,7 +113,7 @@ function urlOf(scheme: string, host: string, port: number): string {
 }
 
 /** Appends a note if the URL's host is unlikely to resolve to the address. */
-function withResolutionNote(url: string, address: string, { kind }: Entrance): string {
+export function withResolutionNote({ url, address }: SiteAddress, { kind }: Entrance): string {
   const host = urlHost(new URL(url));
   const isLocalhost = /(^|\.)localhost$/.test(host);
   const leadsThere = isLocalhost ? address === '127.0.0.1' : kind === 'machines' || parseAddress(host) !== undefined;

@@ -1,6 +1,7 @@
 import type { ContainerStatus, KubernetesObject, Pod } from '@flotilla/api';
 import type { Finding } from '@flotilla/why';
 import { countAt, fieldAt, isJob, kindOf, type Named } from '../objects.js';
+import { hasAddedProbe } from '../plan/safe-rollout.js';
 import type { Observation } from './observe.js';
 import { conditionOf, isObserved } from './readiness.js';
 
@@ -110,6 +111,8 @@ export class Judge {
 
       if (crashReasons.includes(reason)) return false;
       if (dependentReasons.includes(reason) && monotonicMs < this.#excusedUntilMs) return false;
+      // The file's author has not said how long the program may take to start.
+      if (reason === 'ProbeFails' && hasAddedProbe(this.#subject.object)) return false;
       // A Job's failed pod is followed by another.
       if (isJob(this.#subject) && ['Evicted', 'ContainerLost'].includes(reason)) return false;
       return monotonicMs - sinceMs >= (patienceMs[reason] ?? defaultPatienceMs);
@@ -147,7 +150,7 @@ export class Judge {
   }
 }
 
-function statusesOf({ status }: Pod): readonly ContainerStatus[] {
+export function statusesOf({ status }: Pod): readonly ContainerStatus[] {
   return [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
 }
 

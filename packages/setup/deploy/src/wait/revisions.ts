@@ -13,9 +13,10 @@ import { ignoreForbidden, type Session } from '../session.js';
 export interface Revision {
   /** The hash at the end of its name. Unlike its number, that stays the same when the workload goes back to it. */
   readonly id: string;
+  /** As `kubectl rollout history` shows it. */
+  readonly number: number;
   readonly uid: string;
   readonly template: Readonly<Record<string, unknown>>;
-  readonly hasAvailablePods: boolean;
 }
 
 /**
@@ -59,9 +60,9 @@ export async function listRevisions(
     .sort((a, b) => numberOf(a) - numberOf(b))
     .map((object) => ({
       id: object.metadata.name.slice(object.metadata.name.lastIndexOf('-') + 1),
+      number: numberOf(object),
       uid: object.metadata.uid,
       template: templateOf(object),
-      hasAvailablePods: countAt(object, 'status', 'availableReplicas') > 0,
     }));
 }
 

@@ -1,9 +1,11 @@
-import type { Persisted } from '@flotilla/api';
-import { errorMessage, sleep } from '@flotilla/base';
+import { isReady, type Persisted } from '@flotilla/api';
+import { sleep } from '@flotilla/base';
 import { isTransientError } from '@flotilla/client';
 import type { Finding } from '@flotilla/why';
 import { nameIn } from '../objects.js';
+import { hasAddedProbe } from '../plan/safe-rollout.js';
 import type { Session } from '../session.js';
+import { interferenceWith } from './interference.js';
 import { isStarting, Judge, type Moment, type Subject } from './judge.js';
 import { type Observation, observe } from './observe.js';
 import { NotReadyError, problemsOf } from './problems.js';
@@ -18,6 +20,8 @@ const progressDelayMs = 2_000;
 export interface Awaited extends Subject {
   /** The object as it was written or last read. */
   readonly stored: Persisted;
+  /** The object before the release. */
+  readonly live?: Persisted | undefined;
 }
 
 interface Watch {
@@ -34,7 +38,7 @@ interface Watch {
 /**
  * Waits until all subjects are ready, and prints their progress.
  * @param hasChanges whether the release has changed anything so far
- * @throws NotReadyError as soon as one of them is certain to fail, or at the timeout
+ * @throws NotReadyError as soon as one of them is certain to fail, or at the timeout; the API's error if it is away then
  */
 export async function waitUntilReady(session: Session, subjects: readonly Awaited[], hasChanges: boolean): Promise<void> {
   const { clock } = session.client;
@@ -53,15 +57,16 @@ export async function waitUntilReady(session: Session, subjects: readonly Awaite
   for (;;) {
     const outage = await poll(session, watches).catch((error: unknown) => {
       if (!isTransientError(error)) throw error;
-      return errorMessage(error);
+      return error;
     });
-    const pending = watches.filter(({ isReady }) => !isReady);
+    const pending = watches.filter((watch) => !watch.isReady);
     const late = pending.find(({ problems }) => problems.length > 0) ?? pending[0];
     if (late === undefined) return;
 
     const elapsedMs = clock.monotonicMs() - startMs;
     if (elapsedMs >= session.timeoutMs) {
-      const state = outage ?? late.observation?.readiness.text;
+      if (outage !== undefined) throw outage;
+      const state = late.observation?.readiness.text;
       const what = `is not done after ${Math.round(session.timeoutMs / 1_000)}s${state ? `: ${state}` : ''}`;
       throw notReady(session, late, what, true);
     }
@@ -84,6 +89,12 @@ async function poll(session: Session, watches: readonly Watch[]): Promise<undefi
     ({ watch, observation }) => isStarting(watch.subject, observation) && watch.problems.length === 0,
   );
   for (const { watch, observation } of observed) {
+    const interference = interferenceWith(watch.subject, observation.object);
+    if (interference !== undefined) {
+      const message = `${nameIn(session.home, watch.subject)} ${interference} by someone else during the release`;
+      throw new NotReadyError(message, { subject: watch.subject, findings: [] });
+    }
+
     const isOtherStarting = starting.some((other) => other.watch !== watch);
     const state = watch.judge.assess(observation, now, isOtherStarting);
     watch.isReady = state === 'ready';
@@ -113,7 +124,10 @@ async function checkProblems(
 function printProgress(session: Session, watch: Watch, { readiness, pods = [] }: Observation, now: Moment): void {
   const name = nameIn(session.home, watch.subject);
   const hasRestarted = pods.some(({ status }) => status?.containerStatuses?.some((one) => one.restartCount > 0 && !one.ready));
-  const text = `${readiness.text}${hasRestarted ? '; a container keeps restarting' : ''}`;
+  const isSilent = hasAddedProbe(watch.subject.object) && pods.some((pod) => pod.status?.phase === 'Running' && !isReady(pod));
+  let { text } = readiness;
+  if (hasRestarted) text += '; a container keeps restarting';
+  else if (isSilent) text += '; waiting for the pods to listen';
   if (text !== watch.progress.text) watch.progress = { text, sinceMs: now.monotonicMs };
 
   const isNews = watch.subject.hasNewPods || watch.printed !== undefined;

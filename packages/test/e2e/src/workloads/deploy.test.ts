@@ -8,7 +8,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { eventually, fileRequires, until } from '@flotilla/testing';
 import { flotilla, type TestCluster } from '../harness/cluster.js';
-import { output } from '../harness/command.js';
 import { sharedCluster, useSharedCluster } from '../harness/shared-cluster.js';
 import { toolsImage } from '../harness/tools-image.js';
 
@@ -77,7 +76,7 @@ test('a release outlasts one crash, and ends with a URL that serves', async () =
   await serves('hello');
 });
 
-test('a release that keeps crashing names the error without any password, and its way back works', async () => {
+test('a release that keeps crashing names the error without any password, and is put back', async () => {
   const crash = 'echo "Error: cannot sign in with $PASSWORD or $TOKEN"; exit 1';
   const { code, stdout, stderr } = await cluster.flotilla('deploy', ...prepare('hello', crash));
   assert.equal(code, 1);
@@ -85,8 +84,8 @@ test('a release that keeps crashing names the error without any password, and it
   assert.doesNotMatch(stdout + stderr, /correct-horse|battery-staple/);
   await serves('hello');
 
-  const [, command = 'false'] = /^To go back: +(.*)$/m.exec(stderr) ?? [];
-  assert.match(await output('sh', ['-c', command]), /deployment\/web is ready/);
+  assert.match(stderr, /^Put back: +deployment\/web$/m);
+  assert.match((await cluster.flotilla('releases', '-n', 'releases')).stdout, / 1 .* good .*\n.* 2 .* failed, put back /);
   assert.doesNotMatch(await cluster.kubectl(['get', 'deployment', 'web', '-o', 'jsonpath={.spec}']), /cannot sign in/);
 });
 

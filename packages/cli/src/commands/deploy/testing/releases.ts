@@ -1,11 +1,17 @@
-import type { KubernetesObject } from '@flotilla/api';
+import assert from 'node:assert/strict';
+import { after, before } from 'node:test';
+import type { Deployment, KubernetesObject, Secret } from '@flotilla/api';
 import { type Clock, silentLogger } from '@flotilla/base';
 import { ApiClient, loadKubeconfig } from '@flotilla/client';
-import { release, restart, rollBack, type SessionOptions } from '@flotilla/deploy';
+import { listReleases, release, removeApplication, restart, rollBack, type SessionOptions } from '@flotilla/deploy';
 import { systemClock, systemRandom } from '@flotilla/process';
-import type { TestCluster } from '@flotilla/test-cluster';
+import { startCluster, type TestCluster } from '@flotilla/test-cluster';
 
-export interface RunOptions extends Partial<Pick<SessionOptions, 'isDryRun' | 'timeoutMs' | 'signal'>> {
+type Choices = Parameters<typeof release>[0] & Parameters<typeof rollBack>[0] & Parameters<typeof removeApplication>[0];
+
+export interface RunOptions extends Partial<Choices> {
+  /** Gives every image this digest. */
+  readonly digest?: string;
   readonly env?: Readonly<Record<string, string>>;
   /** The ServiceAccount to act as. */
   readonly account?: string;
@@ -26,25 +32,69 @@ export class Releases {
   }
 
   deploy(objects: readonly KubernetesObject[], options: RunOptions = {}): Promise<string> {
-    const manifests = objects.map((object) => ({ object, source: 'app.yaml' }));
+    const manifests = objects.map((object) => ({ object: JSON.parse(JSON.stringify(object)), source: 'app.yaml' }));
     const envSecrets =
       options.env === undefined ? [] : [{ name: 'app', source: '.env', values: new Map(Object.entries(options.env)) }];
-    const images = { lines: [], unchecked: [], pin: (object: KubernetesObject) => object, load: async () => {}, dispose() {} };
-    return this.#run(options, (session) => release({ ...session, manifests, envSecrets, planImages: async () => images }));
+    const pin = (object: KubernetesObject): KubernetesObject =>
+      options.digest === undefined
+        ? object
+        : JSON.parse(JSON.stringify(object).replace(/"image":"[^"]+/g, `$&@sha256:${options.digest.repeat(64)}`));
+    const images = { lines: [], unchecked: [], sources: {}, newBuilds: [], pin, load: async () => {}, dispose() {} };
+    return this.#run(options, (session) =>
+      release({ ...options, ...session, manifests, envSecrets, planImages: async () => images }),
+    );
   }
 
-  /** Runs the `--rollback` or `--restart` that an output suggests. */
-  follow(output: string, options: RunOptions = {}): Promise<string> {
-    const [, flag, list = ''] = /--(rollback|restart)=(\S+)/.exec(output) ?? [];
-    return this.#run(options, (session) => (flag === 'restart' ? restart : rollBack)(session, list));
+  rollBack(what?: string, options: RunOptions = {}): Promise<string> {
+    return this.#run(options, (session) => rollBack({ ...options, ...session }, what));
+  }
+
+  remove(app: string, options: RunOptions = {}): Promise<string> {
+    return this.#run(options, (session) => removeApplication({ ...options, ...session, app }));
+  }
+
+  /** One line for each record: its number, its result, and where it is from unless it is a plain release. */
+  async records(): Promise<readonly string[]> {
+    const text = await this.#run({}, async (session) => {
+      for (const { number, result, origin, returnsTo } of (await listReleases(session, undefined)).releases)
+        session.print([number, result, origin === 'release' ? undefined : origin, returnsTo].filter(Boolean).join(' '));
+      return true;
+    });
+    return text.split('\n').slice(1);
+  }
+
+  /** The names of the objects of these resources, without records and what every namespace has. */
+  async names(...paths: readonly string[]): Promise<string> {
+    const objects = (await Promise.all(paths.map((path) => this.list(path)))).flat();
+    const names = objects.flatMap(({ metadata }) => (metadata.deletionTimestamp === undefined ? (metadata.name ?? []) : []));
+    return names.filter((name) => !/^(flotilla-release\.|kube-root-ca)/.test(name)).join(' ');
+  }
+
+  /** The first image of a workload. */
+  async image(path = 'deployments/web'): Promise<string | undefined> {
+    return (await this.request<Deployment>('GET', path)).spec?.template.spec?.containers[0]?.image;
+  }
+
+  async secretData(name = 'app'): Promise<Readonly<Record<string, string>>> {
+    const { data = {} } = await this.request<Secret>('GET', `secrets/${name}`);
+    return Object.fromEntries(Object.entries(data).map(([key, value]) => [key, atob(value)]));
+  }
+
+  /** Runs the `--restart` that an output suggests. */
+  follow(output: string): Promise<string> {
+    const [, list = ''] = /--restart=(\S+)/.exec(output) ?? [];
+    return this.#run({}, (session) => restart(session, list));
   }
 
   /** @param path such as `deployments/web` */
-  request<T = KubernetesObject>(method: 'GET' | 'PATCH' | 'POST', path: string, body?: object): Promise<T> {
+  request<T = KubernetesObject>(method: 'GET' | 'PATCH' | 'POST' | 'DELETE', path: string, body?: object): Promise<T> {
     const groups: Readonly<Record<string, string>> = {
       deployments: 'apps',
       statefulsets: 'apps',
       jobs: 'batch',
+      cronjobs: 'batch',
+      ingresses: 'networking.k8s.io',
+      roles: 'rbac.authorization.k8s.io',
       leases: 'coordination.k8s.io',
     };
     const group = groups[path.replace(/[/?].*/, '')];
@@ -83,8 +133,18 @@ export class Releases {
     };
     const command = (...words: readonly string[]) => `flotilla ${words.join(' ')}`;
     try {
-      const { namespace } = this;
-      const isOk = await work({ client, signal, timeoutMs, isDryRun, namespace, print, printError: print, command });
+      const { namespace } = { namespace: this.namespace, ...options };
+      const isOk = await work({
+        ask: options.ask,
+        client,
+        signal,
+        timeoutMs,
+        isDryRun,
+        namespace,
+        print,
+        printError: print,
+        command,
+      });
       return [isOk ? 'ok' : 'failed', ...lines].join('\n');
     } catch (error) {
       return ['threw', ...lines, String(error)].join('\n');
@@ -103,22 +163,87 @@ export interface WorkloadOptions {
   readonly version?: string;
   readonly spec?: object;
   readonly container?: object;
+  readonly pod?: object;
+  readonly annotations?: Readonly<Record<string, string>>;
 }
 
 export function workload(
   kind: string,
   name: string,
-  { version = 'v1', spec = {}, container = {} }: WorkloadOptions = {},
+  { version = 'v1', spec = {}, container = {}, pod = {}, annotations }: WorkloadOptions = {},
 ): KubernetesObject {
   const metadata = { labels: { app: name, version } };
   const containers = [{ name: 'main', image: `app:${version}`, readinessProbe: { tcpSocket: { port: 80 } }, ...container }];
+  const own = annotations && { metadata: { name, annotations } };
   if (kind === 'Job') {
-    const template = { metadata, spec: { restartPolicy: 'Never', containers } };
-    return manifest('batch/v1', kind, name, { spec: { backoffLimit: 0, template, ...spec } });
+    const template = { metadata, spec: { restartPolicy: 'Never', containers, ...pod } };
+    return manifest('batch/v1', kind, name, { ...own, spec: { backoffLimit: 0, template, ...spec } });
   }
-  const template = { metadata, spec: { terminationGracePeriodSeconds: 0, containers } };
-  return manifest('apps/v1', kind, name, { spec: { selector: { matchLabels: { app: name } }, template, ...spec } });
+  const template = { metadata, spec: { terminationGracePeriodSeconds: 0, containers, ...pod } };
+  return manifest('apps/v1', kind, name, { ...own, spec: { selector: { matchLabels: { app: name } }, template, ...spec } });
 }
 
 export const secret = (stringData: object): KubernetesObject => manifest('v1', 'Secret', 'app', { stringData });
 export const readsSecret = { envFrom: [{ secretRef: { name: 'app' } }] };
+
+export const web = (options: WorkloadOptions = {}): KubernetesObject => workload('Deployment', 'web', options);
+export const job = (version: string, spec = {}): KubernetesObject => workload('Job', 'migrate', { version, spec });
+/** No node has room for such a pod, which is certain at once. */
+export const stuck: WorkloadOptions = { version: 'stuck', container: { resources: { requests: { cpu: '999' } } } };
+
+export const service = (name: string, app = name, spec = {}): KubernetesObject =>
+  manifest('v1', 'Service', name, { spec: { selector: { app }, ports: [{ port: 80 }], ...spec } });
+export const claim = (name = 'data', accessMode = 'ReadWriteOnce'): KubernetesObject =>
+  manifest('v1', 'PersistentVolumeClaim', name, {
+    spec: { accessModes: [accessMode], resources: { requests: { storage: '1Gi' } } },
+  });
+
+/** A workload that writes to the claim `data`. */
+export function onClaim({ container, ...options }: WorkloadOptions = {}): WorkloadOptions {
+  return {
+    ...options,
+    container: { volumeMounts: [{ name: 'data', mountPath: '/data' }], ...container },
+    pod: { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] },
+  };
+}
+
+/** The objects that give a ServiceAccount, `ci`, these permissions in the namespace. */
+export function accountWith(rules: readonly object[]): readonly KubernetesObject[] {
+  const binding = { roleRef: { kind: 'Role', name: 'ci' }, subjects: [{ kind: 'ServiceAccount', name: 'ci' }] };
+  return [
+    manifest('rbac.authorization.k8s.io/v1', 'RoleBinding', 'ci', binding),
+    manifest('rbac.authorization.k8s.io/v1', 'Role', 'ci', { rules }),
+  ];
+}
+
+export async function ok(output: Promise<string>): Promise<string> {
+  assert.match(await output, /^ok/);
+  return output;
+}
+
+/** Aborts a release at a line of its output, as Ctrl-C does. */
+export function interruptAt(pattern: RegExp): RunOptions {
+  const aborter = new AbortController();
+  return { signal: aborter.signal, onLine: (line) => (pattern.test(line) ? aborter.abort() : undefined) };
+}
+
+/** Starts a simulated cluster for the tests of a file. Pods of the versions `done` and `done2` succeed, and those of `exits` fail. */
+export function useCluster(): { cluster(): TestCluster; newNamespace(): Promise<Releases> } {
+  let cluster: TestCluster;
+  let count = 0;
+  before(async () => {
+    cluster = await startCluster({ nodes: 1 });
+    for (const [version, exitCode] of Object.entries({ done: 0, done2: 0, exits: 1 }))
+      cluster.setPodFate({ labels: { version } }, { exitCode });
+  });
+  after(() => cluster.stop());
+
+  return {
+    cluster: () => cluster,
+    async newNamespace() {
+      const name = `ns-${++count}`;
+      await cluster.apply([manifest('v1', 'Namespace', name)]);
+      return new Releases(cluster, name);
+    },
+  };
+}

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { type KubernetesObject, type ResourceNames, resourceTypes } from '@flotilla/api';
 import { FakeCluster } from '@flotilla/client/testing';
-import { restart } from './single-workloads.js';
+import { restart } from './restart.js';
 import { base64 } from './testing/objects.js';
 
 const labels = { app: 'db' };

@@ -1,0 +1,285 @@
+// @test tier=all process=own
+
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { describe, test } from 'node:test';
+import type { Deployment, Service } from '@flotilla/api';
+import { eventually, isolatedNetwork, requires } from '@flotilla/testing';
+import {
+  accountWith,
+  claim,
+  interruptAt,
+  job,
+  manifest,
+  ok,
+  onClaim,
+  readsSecret,
+  secret,
+  service,
+  stuck,
+  useCluster,
+  web,
+  workload,
+} from './testing/releases.js';
+
+const { cluster, newNamespace } = useCluster();
+const shop = { app: 'shop' };
+const reader = (version: string, container = {}) => web({ version, container: { ...readsSecret, ...container } });
+
+function nightly(schedule: string) {
+  const template = { spec: { restartPolicy: 'Never', containers: [{ name: 'main', image: 'tool' }] } };
+  return manifest('batch/v1', 'CronJob', 'nightly', { spec: { schedule, jobTemplate: { spec: { template } } } });
+}
+
+describe('a failed release', { concurrency: true }, () => {
+  test('puts back Secrets, Services, CronJobs and workloads, removes what it has created, and leaves claims', async () => {
+    const app = await newNamespace();
+    const good = [
+      secret({ A: 'first' }),
+      service('web'),
+      nightly('0 3 1 1 *'),
+      reader('v1', { env: [{ name: 'OLD', value: '1' }] }),
+    ];
+    await ok(app.deploy(good, shop));
+    await app.request('PATCH', 'secrets/app', { stringData: { A: 'rotated' } });
+    const pods = await app.pods('web');
+
+    const added = [claim(), workload('Deployment', 'worker'), manifest('v1', 'ConfigMap', 'new')];
+    const changed = [secret({ A: 'second', B: 'new' }), service('web', 'web', { ports: [{ port: 81 }] }), nightly('0 4 1 1 *')];
+    const output = await app.deploy([job('done'), ...changed, ...added, web(stuck)], shop);
+    assert.match(
+      output,
+      /^failed.*Error: deployment\/web failed.*Putting back.*\nPut back: +secret\/app, service\/web, cronjob\/nightly, deployment\/web, deployment\/worker, configmap\/new\n/s,
+    );
+    assert.match(output, /\nStays changed: +persistentvolumeclaim\/data, whatever job\/migrate did$/);
+
+    assert.deepEqual([await app.pods('web'), await app.secretData()], [pods, { A: 'rotated' }]);
+    assert.equal((await app.request<Service>('GET', 'services/web')).spec.ports?.[0]?.port, 80);
+    assert.match(JSON.stringify(await app.request('GET', 'cronjobs/nightly')), /"schedule":"0 3/);
+    assert.equal(await app.names('deployments', 'configmaps', 'persistentvolumeclaims'), 'web data');
+    assert.deepEqual(await app.records(), ['1 good', '2 undone']);
+
+    assert.match(await app.rollBack(), /^ok\nNothing to change.*Release 2 failed, and is put back/s);
+    await ok(app.deploy([secret({ A: 'first' }), service('web'), nightly('0 3 1 1 *'), reader('v3')], { ...shop, prunes: true }));
+    assert.doesNotMatch(JSON.stringify((await app.request<Deployment>('GET', 'deployments/web')).spec), /OLD/);
+  });
+
+  test('goes back to the last good release, and not to one that was interrupted or kept', async () => {
+    const app = await newNamespace();
+    await ok(app.deploy([secret({ A: '1' }), reader('v1')]));
+    assert.match(
+      await app.deploy([secret({ A: '2' }), reader('v2')], interruptAt(/^secret\/app updated/)),
+      /^threw.*nothing was put back/s,
+    );
+    assert.deepEqual(await app.secretData(), { A: '2' });
+    assert.match(
+      await app.deploy([secret({ A: '3' }), web(stuck)], { keepsFailed: true }),
+      /^failed.*To go back: +flotilla deploy -n \S+ --app deployment.web --rollback/s,
+    );
+    assert.equal(await app.image(), 'app:stuck');
+
+    assert.match(await app.deploy([web({ ...stuck, version: 'v4' })]), /^failed.*Put back: +secret\/app, deployment\/web/s);
+    assert.deepEqual([await app.image(), await app.secretData()], ['app:v1', { A: '1' }]);
+  });
+
+  test('keeps a workload that has started on its claim, with its configuration, until a rollback asks for it', async () => {
+    const app = await newNamespace();
+    const volume = {
+      capacity: { storage: '1Gi' },
+      accessModes: ['ReadWriteOnce'],
+      hostPath: { path: '/unused' },
+      claimRef: { namespace: app.namespace, name: 'data' },
+    };
+    await cluster().apply([manifest('v1', 'PersistentVolume', app.namespace, { spec: volume })]);
+    const db = (version: string, container = {}) =>
+      workload('Deployment', 'db', onClaim({ version, container: { ...readsSecret, ...container } }));
+    assert.match(await ok(app.deploy([claim(), secret({ A: '1' }), db('v1'), web()])), /deployment\/db is ready/);
+
+    // Its container cannot have started.
+    assert.match(
+      await app.deploy([claim(), secret({ A: '2' }), db('v2', stuck.container), web()]),
+      /^failed.*stops before it starts again.*Put back: +secret\/app, deployment\/db$/s,
+    );
+
+    const migration = workload('Job', 'migrate', { version: 'exits' });
+    const output = await app.deploy([claim(), secret({ A: '3' }), db('v3'), web({ version: 'v2' }), migration]);
+    assert.match(output, /^failed.*Put back: +deployment\/web\n.*deployment\/db keeps running.*--rollback$/s);
+    assert.deepEqual(
+      [await app.image('deployments/db'), await app.secretData(), await app.image()],
+      ['app:v3', { A: '3' }, 'app:v1'],
+    );
+
+    await ok(app.rollBack());
+    assert.deepEqual([await app.image('deployments/db'), await app.secretData()], ['app:v1', { A: '1' }]);
+  });
+
+  test('frees a StatefulSet whose new pod never became ready', async () => {
+    const app = await newNamespace();
+    await ok(app.deploy([workload('StatefulSet', 'db')]));
+    assert.match(
+      await app.deploy([workload('StatefulSet', 'db', stuck)]),
+      /^failed.*pod\/db-0 deleted.*is ready.*Put back: +statefulset\/db$/s,
+    );
+  });
+
+  test('stays if it is the first, and its correction replaces the pod that blocks a StatefulSet', async () => {
+    const app = await newNamespace();
+    for (const version of ['v1', 'v2'])
+      assert.match(
+        await app.deploy([workload('StatefulSet', 'db', { ...stuck, version })]),
+        /^failed.*there is nothing to go back to/s,
+      );
+    assert.match(await app.rollBack(), /^threw.*no earlier good release/s);
+    await ok(app.deploy([workload('StatefulSet', 'db')]));
+  });
+
+  test('is one whose site gives a server error, if that answered before', requires(isolatedNetwork), async (t) => {
+    const app = await newNamespace();
+    const server = createServer(async (_, response) =>
+      response.writeHead((await app.image()) === 'app:broken' ? 500 : 200).end(),
+    );
+    await once(server.listen(30_999, '127.0.0.1'), 'listening');
+    t.after(() => server.close());
+    const site = (version: string) => [
+      web({ version, container: { ports: [{ containerPort: 80 }] } }),
+      service('web', 'web', { type: 'NodePort', ports: [{ port: 80, nodePort: 30_999 }] }),
+    ];
+
+    assert.match(await app.deploy(site('broken')), /^ok.*Warning: http:\/\/127.0.0.1:30999\/ answers with status 500/s);
+    assert.doesNotMatch(await ok(app.deploy(site('v1'))), /Warning|Not checked/);
+    assert.match(await app.deploy(site('broken')), /^failed.*answered before this release, and now gives status 500/s);
+    assert.equal(await app.image(), 'app:v1');
+
+    server.close();
+    assert.match(await app.deploy(site('broken')), /^ok.*Not checked: whether http:\S+ answers/s);
+  });
+
+  for (const [what, patch] of Object.entries({
+    'was paused': { paused: true },
+    'was scaled to zero': { replicas: 0 },
+    'was rolled back': (web() as Deployment).spec ?? {},
+  })) {
+    test(`is one whose workload ${what} by someone else`, async () => {
+      const app = await newNamespace();
+      await ok(app.deploy([web()]));
+      cluster().setPodFate({ namespace: app.namespace, labels: { version: 'slow' } }, 'unready');
+      const release = app.deploy([web({ version: 'slow' })]);
+      await eventually(async () => (await app.image()) === 'app:slow');
+      await app.request('PATCH', 'deployments/web', { spec: patch });
+      assert.match(await release, new RegExp(`^failed.*deployment/web ${what} by someone else`, 's'));
+    });
+  }
+});
+
+describe('a rollback', { concurrency: true }, () => {
+  test('returns the whole application, runs no Job, and skips a withdrawn release unless it is named', async () => {
+    const app = await newNamespace();
+    const settings = (A: string) => manifest('v1', 'ConfigMap', 'settings', { data: { A } });
+    await ok(app.deploy([job('done'), settings('1'), web(), nightly('0 3 1 1 *')], shop));
+    await ok(app.deploy([job('done'), settings('2'), web({ version: 'v2' })], { ...shop, prunes: true }));
+    await ok(app.deploy([job('done2'), settings('3'), web({ version: 'v3' }), workload('Deployment', 'worker')], shop));
+    const migration = await app.pods('migrate');
+
+    assert.match(
+      await app.rollBack(),
+      /^ok\nPlan for the return of shop to release 2.*remove +deployment\/worker.*Rolled back in/s,
+    );
+    assert.deepEqual([await app.image(), await app.names('deployments', 'cronjobs')], ['app:v2', 'web']);
+    await ok(app.rollBack());
+    assert.deepEqual([await app.image(), await app.names('deployments', 'cronjobs')], ['app:v1', 'web nightly']);
+    assert.match(JSON.stringify(await app.request('GET', 'configmaps/settings')), /"data":\{"A":"1"\}/);
+    assert.match(await app.rollBack(), /^threw.*no earlier good release/s);
+
+    await ok(app.rollBack('3'));
+    assert.deepEqual(
+      [await app.image(), await app.names('deployments', 'cronjobs'), await app.pods('migrate')],
+      ['app:v3', 'web worker', migration],
+    );
+    assert.deepEqual(await app.records(), [
+      '1 good',
+      '2 withdrawn',
+      '3 withdrawn',
+      '4 withdrawn rollback 2',
+      '5 good rollback 1',
+      '6 good rollback 3',
+    ]);
+  });
+
+  test('continues after an interruption, and is not misled by a restart or by scaling', async () => {
+    const app = await newNamespace();
+    const files = (version: string) => [manifest('v1', 'ConfigMap', 'settings', { data: { version } }), web({ version })];
+    for (const version of ['v1', 'v2', 'v3']) await ok(app.deploy(files(version)));
+    await ok(app.follow('--restart=deployment/web'));
+    await app.request('PATCH', 'deployments/web', { spec: { replicas: 2 } });
+
+    assert.match(await app.rollBack(undefined, interruptAt(/^configmap\/settings updated/)), /^threw/);
+    await ok(app.rollBack());
+    assert.deepEqual([await app.image(), (await app.pods('web')).length], ['app:v2', 2]);
+  });
+
+  test('stops until it is told what happens to changed keys of Secrets', async () => {
+    const app = await newNamespace();
+    await ok(app.deploy([secret({ A: 'first-value', GONE: 'x' }), reader('v1')]));
+    await ok(app.deploy([secret({ A: 'rotated-value' }), reader('v2')]));
+
+    const refusal = await app.rollBack();
+    assert.match(refusal, /^threw.*secret\/app: A, GONE\n.*--secrets=keep/s);
+    assert.doesNotMatch(refusal, /-value/);
+    assert.equal(await app.image(), 'app:v2');
+
+    await ok(app.rollBack(undefined, { secrets: 'keep' }));
+    assert.deepEqual([await app.image(), await app.secretData()], ['app:v1', { A: 'rotated-value', GONE: 'x' }]);
+    const pods = await app.pods('web');
+    await ok(app.rollBack('1', { secrets: 'restore' }));
+    assert.deepEqual(await app.secretData(), { A: 'first-value', GONE: 'x' });
+    assert.notDeepEqual(await app.pods('web'), pods);
+  });
+
+  test('of a workload takes a revision by its hash or number, and otherwise skips failed and withdrawn releases', async () => {
+    const app = await newNamespace();
+    for (const version of ['v1', 'v2', 'v3']) await ok(app.deploy([web({ version })]));
+    await app.deploy([web(stuck)], { keepsFailed: true });
+
+    for (const image of ['app:v3', 'app:v2', 'app:v1']) {
+      await ok(app.rollBack('deployment/web'));
+      assert.equal(await app.image(), image);
+    }
+    assert.match(await app.rollBack('deployment/web'), /^threw.*no earlier good release/s);
+
+    const sets = await cluster().request<{ items: Deployment[] }>('GET', `/apis/apps/v1/namespaces/${app.namespace}/replicasets`);
+    const setOf = (version: string) => sets.items.find((set) => JSON.stringify(set.spec).includes(`app:${version}`))?.metadata;
+    await ok(app.rollBack(`deployment/web@${setOf('v3')?.name?.split('-').at(-1)}`));
+    assert.equal(await app.image(), 'app:v3');
+    await ok(app.rollBack(`deployment/web@${setOf('v2')?.annotations?.['deployment.kubernetes.io/revision']}`));
+    assert.equal(await app.image(), 'app:v2');
+  });
+
+  test('undoes the release of a user who may only patch one Deployment, and who learns what is hidden', async () => {
+    const app = await newNamespace();
+    const rules = [
+      { apiGroups: ['apps'], resources: ['deployments'], resourceNames: ['web'], verbs: ['get', 'list', 'watch', 'patch'] },
+      { apiGroups: ['apps'], resources: ['replicasets'], verbs: ['list'] },
+    ];
+    await ok(app.deploy([...accountWith(rules), secret({ A: '1' }), reader('v1')], shop));
+
+    const account = 'ci';
+    assert.match(
+      await app.deploy([secret({ A: '1' }), reader('v2')], { account }),
+      /^threw.*you may not read secret\/app; release only/s,
+    );
+    const output = await ok(app.deploy([reader('v2')], { account }));
+    assert.match(
+      output,
+      /whether another release is running, because you may not.*autoscalers, secret\/app, which you may not read.*Not recorded/s,
+    );
+
+    await ok(app.deploy([reader('v3')], { account }));
+    await ok(app.rollBack('deployment/web', { account }));
+    assert.match(await app.deploy([web(stuck)], { account, timeoutMs: 3_000 }), /^failed.*You may not see its pods.*Put back/s);
+    assert.equal(await app.image(), 'app:v2');
+
+    await ok(app.rollBack());
+    assert.deepEqual([await app.image(), await app.records()], ['app:v1', ['1 good', '2 withdrawn found', '3 good rollback 1']]);
+  });
+});

@@ -1,0 +1,64 @@
+import { openCluster } from '@flotilla/cluster';
+import { checkApplicationName, type ListedRelease, listReleases } from '@flotilla/deploy';
+import { Option } from 'commander';
+import { renderColumns } from '../columns.js';
+import { defineCommand } from '../command.js';
+import { addKubeconfigFlag, type KubeconfigFlags } from '../kubeconfig-flag.js';
+import { printWarning } from '../manifest-flags.js';
+
+type Flags = KubeconfigFlags & { readonly namespace?: string; readonly app?: string; readonly output: 'text' | 'json' };
+
+const resultTexts: Readonly<Record<ListedRelease['result'], string>> = {
+  unfinished: 'unfinished',
+  good: 'good',
+  failed: 'failed',
+  undone: 'failed, put back',
+  withdrawn: 'withdrawn',
+  removed: 'removed',
+};
+
+export const releases = defineCommand<Flags>({
+  name: 'releases',
+  description: 'List the releases that "flotilla deploy" has recorded in a namespace',
+  options(command) {
+    addKubeconfigFlag(command);
+    command
+      .option('-n, --namespace <name>', "namespace (default: the context's)")
+      .option('--app <name>', 'only this application', checkApplicationName)
+      .addOption(
+        new Option('-o, --output <format>', 'json adds the objects and the full digests')
+          .choices(['text', 'json'])
+          .default('text'),
+      );
+  },
+  async run(_, flags) {
+    const client = await openCluster(flags);
+    try {
+      const { namespace, app } = flags;
+      const { releases: listed, warnings } = await listReleases({ client, namespace, signal: new AbortController().signal }, app);
+      for (const warning of warnings) printWarning(warning);
+
+      if (flags.output === 'json') console.log(JSON.stringify(listed, undefined, 2));
+      else if (listed.length > 0) console.log(renderColumns(listed.map(rowOf)));
+      else console.error(`No release is recorded in namespace ${namespace ?? client.defaultNamespace}.`);
+      return 0;
+    } finally {
+      await client.close();
+    }
+  },
+});
+
+function rowOf({ app, number, result, origin, returnsTo, time, user, commit, images }: ListedRelease): Record<string, string> {
+  const notes = [resultTexts[result]];
+  if (origin === 'found') notes.push('made without a record');
+  if (returnsTo !== undefined) notes.push(`same as ${returnsTo}`);
+  return {
+    APP: app,
+    NUMBER: String(number),
+    TIME: time.replace(/\.\d+/, ''),
+    USER: user ?? '-',
+    COMMIT: commit ?? '-',
+    RESULT: notes.join(', '),
+    IMAGES: images.map((image) => image.replace(/@sha256:(.{12}).*/, '@$1')).join(','),
+  };
+}

@@ -1,0 +1,118 @@
+/** Undoes a release that has failed. */
+
+import type { Persisted } from '@flotilla/api';
+import { findSame, isConfiguration, isRestorable, isWorkload, kindOf, type Named, nameIn, selectsPodsOf } from '../objects.js';
+import { type Protected, reads, sortLeftovers } from '../plan/leftovers.js';
+import { inReleaseOrder } from '../plan/order.js';
+import { newChecks, planSteps } from '../plan/plan.js';
+import { changesObject, type Step, type Wanted } from '../plan/step.js';
+import { type Application, belongsTo, markOf } from '../record/application.js';
+import { contentOf, type Entry } from '../record/record.js';
+import { type Live, outlasting, readAll, type Session } from '../session.js';
+import { awaitSite } from '../site/site.js';
+import { causeLines } from './failure.js';
+import { hasStartedOnClaim } from './held-workloads.js';
+import { removeObjects, runSteps } from './run-steps.js';
+
+interface Undoing {
+  readonly application: Application;
+  /** The versions to go back to. */
+  readonly before: readonly Entry[];
+  /** The objects that this command has written. Any other must belong to the application, because only a record names it. */
+  readonly touched: readonly Named[];
+  /** The release's steps. The site is checked through their Ingresses and Services. */
+  readonly steps: readonly Step[];
+  readonly answered: readonly string[];
+}
+
+export interface Undone {
+  readonly restored: readonly Named[];
+  /** Workloads that keep running on their claims. */
+  readonly held: readonly Named[];
+  /** What still differs from the last good release, including `held`. */
+  readonly remaining: readonly Entry[];
+  /** What the release has created, and may not be removed. */
+  readonly kept: readonly Protected[];
+  /** What went wrong. */
+  readonly problems: readonly string[];
+}
+
+export function snapshotsOf(
+  entries: readonly Entry[],
+  markFor: (entry: Entry) => string | undefined,
+  source: string,
+): readonly Wanted[] {
+  const wanted = entries.filter(isRestorable).flatMap((entry) => {
+    const { type, name, namespace } = entry;
+    const object = contentOf(entry);
+    return object === undefined ? [] : { type, name, namespace, object, source, isSnapshot: true, mark: markFor(entry) };
+  });
+  return inReleaseOrder(wanted);
+}
+
+/** Puts back as much as it can, and waits for the result. It throws only if it is interrupted, or cannot read the cluster. */
+export async function putBack(session: Session, { application, before, touched, steps, answered }: Undoing): Promise<Undone> {
+  const existing = await outlasting(session, () => readAll(session, before));
+  const isOurs = (entry: Named) => {
+    const live = findSame(existing, entry)?.live;
+    return live === undefined || findSame(touched, entry) !== undefined || belongsTo(live, application);
+  };
+  const own = before.filter(isOurs);
+
+  const held = await outlasting(session, () => heldAmong(session, own, existing));
+  const isHeld = (entry: Entry) =>
+    held.some((workload) => findSame([workload], entry) !== undefined || isNeededBy(workload, entry, existing));
+  const returning = own.filter((entry) => !isHeld(entry));
+  const remaining = own.filter((entry) => isHeld(entry) || entry.content === 'withheld');
+
+  const markFor = (entry: Entry) => (findSame(existing, entry) === undefined ? markOf(application) : undefined);
+  const wanted = snapshotsOf(returning, markFor, 'the earlier version');
+  const created = existing.filter((object) => findSame(returning, object)?.content === 'absent');
+  const { steps: planned, rejected } = await outlasting(session, () => planSteps(newChecks(session, wanted), false));
+  const leftovers = await outlasting(session, () => sortLeftovers(session, created, wanted));
+
+  const problems = [...rejected.values()];
+  const restoring = planned.filter((step) => !rejected.has(step));
+  const written = new Map<Step, Persisted>();
+  const removed: Live[] = [];
+  const attempt = async (work: () => Promise<unknown>) => {
+    try {
+      await work();
+    } catch (error) {
+      if (session.signal.aborted || error instanceof TypeError) throw error;
+      problems.push(causeLines(session, error).join('\n'));
+    }
+  };
+
+  // A workload that the release has not changed may be broken for its own reasons, and is not waited for.
+  await attempt(() => runSteps(session, restoring.filter(changesObject), { written, replacesBrokenPods: true }));
+  if (problems.length === 0) await attempt(() => removeObjects(session, leftovers.removable, removed));
+  const unchanged = steps.filter((step) => step.live !== undefined && findSame(before, step) === undefined);
+  const hasChanged = written.size > 0 || removed.length > 0;
+  if (problems.length === 0 && held.length === 0 && hasChanged)
+    await attempt(() => awaitSite(session, [...restoring, ...unchanged], answered));
+
+  const restored = [...written.keys(), ...removed];
+  return { restored, held, remaining: problems.length > 0 ? own : remaining, kept: leftovers.protected, problems };
+}
+
+async function heldAmong(session: Session, before: readonly Entry[], existing: readonly Live[]): Promise<readonly Live[]> {
+  const held: Live[] = [];
+  for (const workload of existing.filter(isWorkload)) {
+    const earlier = contentOf(findSame(before, workload));
+    if (earlier !== undefined && (await hasStartedOnClaim(session, workload, earlier))) held.push(workload);
+  }
+  return held;
+}
+
+/** A workload that keeps running keeps its configuration, and the Services that lead to it. */
+function isNeededBy(workload: Live, entry: Entry, existing: readonly Live[]): boolean {
+  if (isConfiguration(entry) || kindOf(entry) === 'ServiceAccount') return reads({ ...workload, object: workload.live }, entry);
+
+  const isService = kindOf(entry) === 'Service' && entry.namespace === workload.namespace;
+  return isService && selectsPodsOf(findSame(existing, entry)?.live, workload, workload.live);
+}
+
+export function namesOf({ home }: Session, objects: readonly Named[]): string {
+  return objects.map((object) => nameIn(home, object)).join(', ');
+}
