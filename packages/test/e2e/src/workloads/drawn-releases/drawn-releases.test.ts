@@ -1,0 +1,41 @@
+// @test tier=all cluster=small timeout=60m
+
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { TestContext } from 'node:test';
+import { fileRequires, isolatedNetwork, program, releaseRun, requires } from '@flotilla/testing';
+import { TestCluster } from '../../harness/cluster.js';
+import { namespaceHosts } from '../../harness/requirements.js';
+import { loadToolsImage } from '../../harness/tools-image.js';
+import { Owner } from './owner.js';
+
+const { after, before, describe, test } = fileRequires(namespaceHosts, isolatedNetwork, program('busybox', 'curl'));
+
+const firstSeed = Number(process.env['FLOTILLA_TEST_SEED'] ?? 1);
+const directory = mkdtempSync(join(tmpdir(), 'flotilla-drawn-'));
+let cluster: TestCluster;
+before(async () => {
+  cluster = await TestCluster.start({ hosts: 'namespaces', controlPlanes: 1, nodes: 1, upArgs: ['--disable=metrics'] });
+  await loadToolsImage(cluster);
+});
+after(() => cluster?.wipe().finally(() => rmSync(directory, { recursive: true })));
+
+async function play(t: TestContext, seed: number, steps: number): Promise<void> {
+  const namespace = `seed-${seed}`;
+  const owner = new Owner(await cluster.createNamespace(namespace), namespace, directory, seed);
+  try {
+    await owner.start();
+    for (let step = 0; step < steps; step++) await owner.step();
+  } catch (error) {
+    t.diagnostic(owner.log.slice(-8).join('\n'));
+    throw error;
+  }
+}
+
+describe('the site serves exactly the last good release, and no claim is lost', { concurrency: true }, () => {
+  for (const seed of [firstSeed, firstSeed + 1]) test(`in 4 steps of seed ${seed}`, (t) => play(t, seed, 4));
+  // Together, these make 200 steps.
+  for (let seed = firstSeed + 2; seed < firstSeed + 10; seed++)
+    test(`in 25 steps of seed ${seed}`, requires(releaseRun), (t) => play(t, seed, 25));
+});
