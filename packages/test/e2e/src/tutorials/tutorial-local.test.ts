@@ -109,14 +109,17 @@ describe('the first application', () => {
     assert.match(await release(), /Nothing to change/);
   });
 
-  test('keeps serving during a broken release, whose printed command goes back', async () => {
+  test('keeps serving during a broken release, which is put back, and goes back further on request', async () => {
     await sh("sed -i '$s,/www,/missing,' myapp/Dockerfile");
     const printed = await release().then(assert.fail, String);
     assert.match(printed, /can't change directory to '\/missing'/);
     assert.match(await sh(firstApplication('curl --fail')), /My second application/);
 
-    await sh(/^To go back: +(.*)/m.exec(printed)?.[1] ?? assert.fail(printed));
+    assert.match(printed, /^Put back: .*deployment\/myapp/m);
     await withEnv('kubectl rollout status deployment/myapp --timeout=1s');
+
+    assert.match(await sh(firstApplication('--rollback')), /myapp +4 .*failed, put back.*Rolled back/s);
+    assert.match(await sh(firstApplication('curl --fail')), /My first application/);
   });
 
   test('has next steps that work', async () => {
