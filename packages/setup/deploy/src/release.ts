@@ -6,21 +6,30 @@ import { fieldAt, findSame, isJob, isWorkload, kindOf, podSpecOf } from './objec
 import { pinnedUnlessAdopted } from './plan/adopted-jobs.js';
 import { asForbidden } from './plan/dependencies.js';
 import { describeHook, isSkippedHook, withJobsInOrder } from './plan/job-order.js';
-import { type Leftovers, sortLeftovers } from './plan/leftovers.js';
+import { sortLeftovers } from './plan/leftovers.js';
 import { planRelease } from './plan/plan.js';
-import { type Row, renderPlan } from './plan/render.js';
+import { printPlan, type Row } from './plan/render.js';
 import type { Wanted } from './plan/step.js';
 import { type Input, mainNamespaces, resolveTargets } from './plan/targets.js';
-import { chooseApplication, type Located, markFor, refuseOthersObjects } from './record/application.js';
+import {
+  applicationOf,
+  chooseApplication,
+  isUnnamed,
+  type Located,
+  markFor,
+  markOf,
+  refuseOthersObjects,
+} from './record/application.js';
 import { type Members, readMembers, recordWhatIsFound } from './record/found.js';
 import { History } from './record/history.js';
 import { contentOf, lastGood, positionOf } from './record/record.js';
 import { lastAppliedOf } from './record/snapshot.js';
-import { type Change, carryOut, type RunOptions } from './run/carry-out.js';
+import type { RunOptions } from './run/after-failure.js';
+import { carryOut } from './run/carry-out.js';
+import { type Change, hasWork } from './run/change.js';
 import { restartLines } from './run/failure.js';
-import { namesOf } from './run/put-back.js';
 import { type Locked, withSession } from './run/with-session.js';
-import { type Live, outlasting, readAll, type Session } from './session.js';
+import { type Live, namesOf, outlasting, readAll, type Session } from './session.js';
 
 export interface ReleaseOptions extends RunOptions, Input {
   /** The application whose whole files these are. Files without a name update what they contain, and remove nothing. */
@@ -43,7 +52,7 @@ interface Survey {
   readonly skippedHooks: readonly Target[];
   /** The application's objects that are not in the files. */
   readonly absent: Members;
-  /** The application's objects that are in the files, but are skipped. */
+  /** The application's objects that are not released, but stay part of it. */
   readonly skipped: readonly Live[];
 }
 
@@ -75,7 +84,9 @@ export async function release(options: ReleaseOptions): Promise<boolean> {
       if (options.isDryRun) return true;
 
       await images.load(session.signal);
-      return await carryOut(session, change, options, startMs);
+      const hasSucceeded = await carryOut(session, change, options, startMs);
+      if (hasSucceeded && options.app !== undefined) await forgetEmptied(session, found);
+      return hasSucceeded;
     } finally {
       images.dispose();
     }
@@ -122,24 +133,24 @@ async function survey(session: Session, written: readonly Target[], { app, hasNe
     }
   }
 
-  const isAbsent = (object: Live) => findSame(written, object) === undefined;
+  // A namespace that --create-namespace has made was never in the files.
+  const isInUse = (object: Live) => kindOf(object) === 'Namespace' && written.some(({ namespace }) => namespace === object.name);
+  const isAbsent = (object: Live) => findSame(written, object) === undefined && !isInUse(object);
   const own = existing.filter((object) => markFor(object, application, app !== undefined) !== undefined);
   if (history.isReadable)
     recordWhatIsFound(history, [...own, ...members.objects.filter(isAbsent)], session.client.clock.wallMs());
 
   // An install hook runs until the application has been installed once.
-  const isInstalled = history.records.some(({ result, origin }) => ['good', 'withdrawn'].includes(result) || origin === 'found');
+  const isInstalled = lastGood(history.records) !== undefined || history.records[0]?.origin === 'found';
   const isFirst = history.isReadable ? !isInstalled : !existing.some(isWorkload);
   const skippedHooks = located.filter((target) => isSkippedHook(target, isFirst));
+  const released = located.filter((target) => !skippedHooks.includes(target));
   return {
     history,
-    targets: withJobsInOrder(
-      located.filter((target) => !skippedHooks.includes(target)),
-      isFirst,
-    ),
+    targets: withJobsInOrder(released, isFirst),
     skippedHooks,
     absent: { objects: members.objects.filter(isAbsent), kept: members.kept.filter(isAbsent) },
-    skipped: members.objects.filter((object) => findSame(skippedHooks, object) !== undefined),
+    skipped: members.objects.filter((object) => !isAbsent(object) && findSame(released, object) === undefined),
   };
 }
 
@@ -169,65 +180,65 @@ async function planChange(session: Locked, found: Survey, images: ImagePlan, opt
   const isWhole = options.app !== undefined;
   const wanted = found.targets.map((target) => wantedOf(target, found, images, isWhole));
 
-  const stayAsKept = { removable: [], protected: absent.kept.map((object) => ({ ...object, reason: '' })) };
-  const left: Leftovers = isWhole
-    ? await outlasting(session, () => sortLeftovers(session, [...absent.objects, ...absent.kept], wanted))
-    : stayAsKept;
-  const removed = options.prunes === false ? [] : left.removable;
+  const candidates = isWhole ? [...absent.objects, ...absent.kept] : [];
+  const left = await outlasting(session, () => sortLeftovers(session, candidates, wanted));
+  const keepsLeftovers = options.prunes === false;
+  const removed = keepsLeftovers ? [] : left.removable;
   const plan = await outlasting(session, () => planRelease(session, wanted, { application, isWhole, removed }));
 
+  // The claims of a StatefulSet that stays are its own matter.
+  const kept = left.protected.filter((object) => !keepsLeftovers || findSame(candidates, object) !== undefined);
+  const newlyKept = kept.filter((object) => findSame(absent.kept, object) === undefined);
   const rows = [
-    ...left.removable.map(
-      (object): Row => ({ verb: options.prunes === false ? 'keep' : 'remove', object, details: 'has left the files' }),
-    ),
-    ...left.protected
-      .filter((object) => findSame(absent.kept, object) === undefined)
-      .map((object): Row => ({ verb: 'keep', object, details: `is not in the files, but ${object.reason}` })),
+    ...left.removable.map((object): Row => ({ verb: keepsLeftovers ? 'keep' : 'remove', object, details: 'has left the files' })),
+    ...newlyKept.map((object): Row => ({ verb: 'keep', object, details: `is not in the files, but ${object.reason}` })),
   ];
-  const hasWork = rows.length > 0 || plan.steps.some(({ action }) => action !== 'keep');
-  const warnings = [...history.warnings, ...plan.warnings].map((warning) => session.redactor.message(warning));
-  const unchecked = [...session.unlocked, ...images.unchecked, ...plan.unchecked];
+  const differs = rows.length > 0 || hasWork({ steps: plan.steps, removed });
+
+  const unchecked = [...images.unchecked];
   if (isWhole && !history.isReadable)
     unchecked.push('what has left the files, because you may not read the records of earlier releases');
-
   const title = history.isReadable ? `release ${history.nextNumber} of ${application.name}` : application.name;
-  const lines = [...renderPlan(session.home, { ...plan, warnings, unchecked }, { title, images: images.lines, rows })];
-  if (hasWork && skippedHooks.length > 0)
-    lines.push(`Skipped hooks: ${skippedHooks.map((hook) => describeHook(session.home, hook)).join(', ')}`);
-  if (options.isDryRun) lines.push(...restartLines(session, plan.steps));
-  for (const line of lines) session.print(line);
-
-  const prunes = left.removable.length === 0 || (await decideOnLeftovers(session, left.removable, options));
+  printPlan(session, plan, { title, images: images.lines, rows, warnings: history.warnings, unchecked });
+  if (differs && skippedHooks.length > 0)
+    session.print(`Skipped hooks: ${skippedHooks.map((hook) => describeHook(session.home, hook)).join(', ')}`);
+  if (options.isDryRun) for (const line of restartLines(session, plan.steps)) session.print(line);
+  else if (options.prunes === undefined && removed.length > 0) await confirmRemoval(session, removed, options);
 
   const good = lastGood(history.records);
   return {
     history,
     steps: plan.steps,
-    leftovers: prunes
-      ? left
-      : { removable: [], protected: left.protected.filter((object) => findSame([...absent.objects, ...absent.kept], object)) },
-    disowned: prunes ? [] : left.removable,
+    removed,
+    kept: isWhole ? kept : absent.kept,
+    disowned: keepsLeftovers ? left.removable : [],
     others: [...found.skipped, ...(isWhole ? [] : absent.objects)],
     origin: 'release',
     // Files that change nothing after a failed release are the last good release again.
-    returnsTo: !hasWork && newest?.result === 'undone' && good !== undefined ? positionOf(good) : undefined,
+    returnsTo: !differs && newest?.result === 'undone' && good !== undefined ? positionOf(good) : undefined,
+    withdraws: [],
     commit: options.commit,
     imageSources: images.sources,
-    isRecorded: hasWork || (history.isReadable && (newest?.result !== 'good' || !equalJson(newest.imageSources, images.sources))),
+    isRecorded: differs || (history.isReadable && (newest?.result !== 'good' || !equalJson(newest.imageSources, images.sources))),
   };
 }
 
-/** @returns whether they are removed */
-async function decideOnLeftovers(
-  session: Session,
-  leftovers: readonly Live[],
-  { prunes, isDryRun, ask }: ReleaseOptions,
-): Promise<boolean> {
-  if (prunes !== undefined || isDryRun) return prunes ?? true;
-
+/** @throws ConfigError unless the user agrees */
+async function confirmRemoval(session: Session, leftovers: readonly Live[], { ask }: ReleaseOptions): Promise<void> {
   const names = namesOf(session, leftovers);
-  if (await ask?.(`Remove ${names} once the new pods are ready?`)) return true;
+  if (await ask?.(`Remove ${names} once the new pods are ready?`)) return;
   throw new ConfigError(
     `nothing was changed, because these have left the files: ${names}. Pass --prune to remove them, or --no-prune to keep them`,
   );
+}
+
+/** Deletes the records of unnamed applications from which this release has taken the last object. */
+async function forgetEmptied(session: Session, { targets, history }: Survey): Promise<void> {
+  const former = targets.flatMap(({ live }) => applicationOf(live) ?? []).filter(isUnnamed);
+  for (const application of new Map(former.map((one) => [markOf(one), one])).values()) {
+    if (markOf(application) === markOf(history.application)) continue;
+    const other = await outlasting(session, () => History.open(session, application));
+    const { objects, kept } = await outlasting(session, () => readMembers(session, other));
+    if (objects.length + kept.length === 0) await other.delete(session);
+  }
 }

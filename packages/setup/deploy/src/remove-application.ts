@@ -1,17 +1,16 @@
-import { type ResourceNames, resourceTypes } from '@flotilla/api';
+import { type ResourceNames, resourceTypes, rootCaConfigMapName } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
 import { findSame, holdsData, kindOf, listAt, textAt } from './objects.js';
 import { keptNames, type Leftovers, type Protected, sortLeftovers } from './plan/leftovers.js';
-import { type Row, renderPlan } from './plan/render.js';
+import { printPlan, type Row } from './plan/render.js';
 import { applicationOf, setApplication } from './record/application.js';
 import { findApplication } from './record/find-application.js';
 import { readMembers } from './record/found.js';
 import { History, listApplications } from './record/history.js';
-import { userName } from './run/carry-out.js';
-import { namesOf } from './run/put-back.js';
+import { recordSecretType } from './record/stored-record.js';
 import { removeObjects } from './run/run-steps.js';
 import { type SessionOptions, withSession } from './run/with-session.js';
-import { type Live, listLive, outlasting, type Session } from './session.js';
+import { type Live, listLive, namesOf, outlasting, type Session, userName } from './session.js';
 
 export interface RemovalOptions extends SessionOptions {
   readonly app: string;
@@ -25,7 +24,12 @@ const occupantTypes: readonly ResourceNames[] = [
   resourceTypes.statefulSets,
   resourceTypes.daemonSets,
   resourceTypes.cronJobs,
+  resourceTypes.jobs,
+  resourceTypes.pods,
   resourceTypes.services,
+  resourceTypes.ingresses,
+  resourceTypes.secrets,
+  resourceTypes.configMaps,
 ];
 
 /**
@@ -43,8 +47,8 @@ export async function removeApplication(options: RemovalOptions): Promise<boolea
       ),
       ...leftovers.protected.map((object): Row => ({ verb: 'keep', object, details: `because ${object.reason}` })),
     ];
-    const plan = { steps: [], warnings: history.warnings, unchecked: session.unlocked };
-    for (const line of renderPlan(session.home, plan, { title: `the removal of ${application.name}`, rows })) session.print(line);
+    const title = `the removal of ${application.name}`;
+    printPlan(session, { steps: [], warnings: [], unchecked: [] }, { title, rows, warnings: history.warnings });
     if (options.isDryRun) return undefined;
 
     const claims = leftovers.removable.filter(holdsData);
@@ -133,8 +137,16 @@ async function occupantOf(
 
   const listed = await Promise.all(lists);
   if (listed.includes(undefined)) return 'objects that you may not list';
-  const [occupant] = listed.flatMap((list) => list ?? []).filter((one) => findSame(removed, one) === undefined);
+  const [occupant] = listed
+    .flatMap((list) => list ?? [])
+    .filter((one) => findSame(removed, one) === undefined && !isIncidental(one));
   return occupant && namesOf(session, [occupant]);
+}
+
+/** What goes with its owner, and what every namespace or application has. */
+function isIncidental({ name, live }: Live): boolean {
+  const isOwned = (live.metadata.ownerReferences ?? []).length > 0 && live.kind !== 'PersistentVolumeClaim';
+  return isOwned || name === rootCaConfigMapName || textAt(live, 'type') === recordSecretType;
 }
 
 /** Stored before the first deletion, so that a repetition finds everything that an interrupted removal has left. */
@@ -153,6 +165,7 @@ async function recordRemoval(
     imageSources: {},
     objects: [],
     kept: keptNames(objects),
+    created: [],
     answered: [],
   });
   if (reason !== undefined) throw new ConfigError(`nothing was removed, because the removal cannot be recorded: ${reason}`);

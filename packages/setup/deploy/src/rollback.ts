@@ -1,10 +1,12 @@
-import { equalJson, type KubernetesObject } from '@flotilla/api';
+import type { KubernetesObject } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
 import {
   annotationOf,
-  fieldAt,
   findSame,
+  identityOf,
+  isCustom,
   isRestorable,
+  isWorkload,
   kindOf,
   nameIn,
   recordAt,
@@ -13,32 +15,25 @@ import {
   withoutRepeats,
 } from './objects.js';
 import { checksumKeyAnnotation } from './plan/checksums.js';
+import { type Destination, pendingEntries, releaseDestination, workloadDestination } from './plan/destination.js';
 import { sortLeftovers } from './plan/leftovers.js';
 import { planRelease } from './plan/plan.js';
-import { type Row, renderPlan } from './plan/render.js';
+import { printPlan, type Row } from './plan/render.js';
 import type { Step, Wanted } from './plan/step.js';
 import { belongsTo, chooseApplication, markOf } from './record/application.js';
 import { findApplication } from './record/find-application.js';
-import { entriesOf, type Members, readMembers, recordWhatIsFound } from './record/found.js';
+import { type Members, readMembers, recordWhatIsFound } from './record/found.js';
 import { History } from './record/history.js';
-import {
-  contentOf,
-  type Entry,
-  entryOf,
-  isPending,
-  lastGood,
-  positionOf,
-  type ReleaseRecord,
-  releaseBefore,
-} from './record/record.js';
-import { snapshotOf, withTemplate } from './record/snapshot.js';
+import { digestOf, type Entry, isPending, lastGood, positionOf } from './record/record.js';
 import { isOrdinary } from './record/trust.js';
-import { carryOut, type RunOptions, tryToStore } from './run/carry-out.js';
-import { namesOf, snapshotsOf } from './run/put-back.js';
+import type { RunOptions } from './run/after-failure.js';
+import { carryOut } from './run/carry-out.js';
+import { type Change, hasWork } from './run/change.js';
+import { isPendingValue } from './run/new-record.js';
+import { snapshotsOf } from './run/put-back.js';
 import { type Locked, withSession } from './run/with-session.js';
-import { type Live, outlasting, readAll, type Session } from './session.js';
-import { listRevisions } from './wait/revisions.js';
-import { type NamedWorkload, parseWorkloads, readWorkloads, redactSecretsOf } from './workload-list.js';
+import { type Live, namesOf, outlasting, readAll, type Session } from './session.js';
+import { parseWorkloads, readWorkloads, redactSecretsOf } from './workload-list.js';
 
 export interface RollbackOptions extends RunOptions {
   readonly app?: string | undefined;
@@ -46,20 +41,10 @@ export interface RollbackOptions extends RunOptions {
   readonly secrets?: 'restore' | 'keep' | undefined;
 }
 
-/** Where a rollback leads. */
-interface Destination {
-  /** Completes "Plan for". */
-  readonly title: string;
-  /** The application's objects there. Its other objects are removed. */
-  readonly entries: readonly Entry[];
-  /** The release that they are from. */
-  readonly record: ReleaseRecord | undefined;
-  /** Whether they are all of that release. */
-  readonly isWhole: boolean;
-  /** The failed release whose return this completes. */
-  readonly failed?: ReleaseRecord | undefined;
-  /** Workloads that the user has named. They need not belong to the application. */
-  readonly named?: readonly Live[];
+interface Situation {
+  readonly history: History;
+  readonly members: Members;
+  readonly destination: Destination;
 }
 
 /**
@@ -75,7 +60,7 @@ export async function rollBack(options: RollbackOptions, what?: string): Promise
   const namespaces = found === undefined ? (requests ?? []).map(({ namespace }) => namespace) : [found.namespace];
 
   return withSession(options, namespaces, async (session) => {
-    const { history, members, destination } = await outlasting(session, async () => {
+    const situation = await outlasting(session, async (): Promise<Situation> => {
       const workloads = await readWorkloads(session, requests ?? []);
       const history = await History.open(session, found ?? chooseApplication(options.app, namespaces, workloads));
       const members = await readMembers(session, history);
@@ -88,196 +73,129 @@ export async function rollBack(options: RollbackOptions, what?: string): Promise
           : await workloadDestination(session, history, members, workloads);
       return { history, members, destination };
     });
-    return goTo(session, history, members, destination, options, startMs);
+    const change = await planChange(session, situation, options);
+    if (options.isDryRun) return true;
+    if (options.secrets === undefined) refuseChangedKeys(session, change.steps, situation);
+
+    // The way back from the return of a failed release would be that release.
+    const { failed } = situation.destination;
+    const hasSucceeded = await carryOut(
+      session,
+      change,
+      { ...options, keepsFailed: options.keepsFailed || failed !== undefined },
+      startMs,
+    );
+    if (hasSucceeded && !change.isRecorded && failed !== undefined && isPending(failed) && !leavesPendingChanges(situation)) {
+      situation.history.add({ ...failed, result: 'undone' });
+      await situation.history.tryToStore(session);
+    }
+    return hasSucceeded;
   });
 }
 
-function releaseDestination(history: History, members: Members, number: string | undefined): Destination {
-  const { records, newest, application } = history;
-  const to = (record: ReleaseRecord): Destination => ({
-    title: `the return of ${application.name} to release ${record.number}`,
-    entries: record.objects,
-    record,
-    isWhole: true,
-  });
-  const listed = `"flotilla releases" lists them`;
-
-  if (number !== undefined) {
-    const record = records.find((one) => one.number === Number(number));
-    if (record === undefined) throw new ConfigError(`${application.name} has no record of release ${number}; ${listed}`);
-    if (record.result !== 'good' && record.result !== 'withdrawn')
-      throw new ConfigError(`release ${number} of ${application.name} has not succeeded; to try it again, deploy its files`);
-    return to(record);
-  }
-
-  // The repetition of an interrupted rollback continues it.
-  const begun = newest?.result === 'unfinished' && newest.origin === 'rollback' ? newest.returnsTo : undefined;
-  const continued = records.findLast((record) => ['good', 'withdrawn'].includes(record.result) && positionOf(record) === begun);
-  if (continued !== undefined) return to(continued);
-
-  const good = lastGood(records);
-  if (newest !== undefined && newest.result !== 'good' && (good !== undefined || newest.before?.length)) {
-    const before = isPending(newest) ? (newest.before ?? []) : [];
-    const entries = withoutRepeats([...before, ...entriesOf(members.objects)]).filter(({ content }) => content !== 'absent');
-    return {
-      title: `the return of ${application.name} from the failed release ${newest.number}`,
-      entries,
-      record: good,
-      isWhole: true,
-      failed: newest,
-    };
-  }
-
-  const earlier = good && releaseBefore(records, good);
-  if (earlier === undefined) throw new ConfigError(`${application.name} has no earlier good release to go back to; ${listed}`);
-  return to(earlier);
+/** Whether a failed release has changed more than the named workloads and their configuration. */
+function leavesPendingChanges({ destination: { named, failed, entries } }: Situation): boolean {
+  return named !== undefined && pendingEntries(failed).some((entry) => findSame(entries, entry) === undefined);
 }
 
-async function workloadDestination(
-  session: Session,
-  history: History,
-  members: Members,
-  workloads: readonly (NamedWorkload & Live)[],
-): Promise<Destination> {
-  const changed: Entry[] = [];
-  const sources: ReleaseRecord[] = [];
-  for (const workload of workloads) {
-    const recorded = workload.revision === undefined ? earlierRecordOf(history, workload) : undefined;
-    const template = recorded === undefined ? await revisionTemplate(session, workload) : templateIn(recorded, workload);
-    changed.push(entryOf(workload, withTemplate(snapshotOf(workload, workload.live), template)));
-    sources.push(
-      ...history.records
-        .filter((record) => record.result === 'good' && equalJson(templateIn(record, workload), template))
-        .slice(-1),
-    );
-  }
-
-  const [record] = sources.sort((a, b) => positionOf(a) - positionOf(b));
-  const entries = withoutRepeats([...changed, ...entriesOf(members.objects)]);
-  const failed = history.newest?.result === 'good' ? undefined : history.newest;
-  return { title: `the return of ${namesOf(session, workloads)}`, entries, record, isWhole: false, failed, named: workloads };
-}
-
-function templateIn({ objects }: ReleaseRecord, workload: Live): unknown {
-  return fieldAt(contentOf(findSame(objects, workload)), 'spec', 'template');
-}
-
-/** @returns undefined if the records do not know the workload */
-function earlierRecordOf({ records, newest }: History, workload: Live): ReleaseRecord | undefined {
-  const good = records.filter((record) => record.result === 'good' && templateIn(record, workload) !== undefined);
-  const current = good.at(-1);
-  if (current === undefined || newest?.result !== 'good') return current;
-
-  const earlier = good.findLast((record) => !equalJson(templateIn(record, workload), templateIn(current, workload)));
-  // The revision before the current one would be a withdrawn or failed release.
-  const hasOthers = records.some((record) => record.result !== 'good');
-  if (earlier === undefined && hasOthers)
-    throw new ConfigError(
-      `${workload.type.kind.toLowerCase()}/${workload.name} has no earlier good release to go back to; "flotilla releases" lists them`,
-    );
-  return earlier;
-}
-
-/** The template of the revision that the user has named, or else of the previous one. */
-async function revisionTemplate(session: Session, workload: NamedWorkload & Live): Promise<unknown> {
-  const name = nameIn(session.home, workload);
-  const revisions = await listRevisions(session, workload, workload.live);
-  if (revisions === undefined) throw new ConfigError(`you may not list the revisions of ${name}`);
-
-  const wanted = workload.revision;
-  const revision =
-    wanted === undefined ? revisions.at(-2) : revisions.find(({ id, number }) => id === wanted || String(number) === wanted);
-  if (revision === undefined)
-    throw new ConfigError(
-      `${name} has no ${wanted === undefined ? 'earlier revision' : `revision ${wanted}`}; deploy the earlier files instead`,
-    );
-  return revision.template;
-}
-
-async function goTo(
-  session: Locked,
-  history: History,
-  members: Members,
-  destination: Destination,
-  options: RollbackOptions,
-  startMs: number,
-): Promise<boolean> {
+/**
+ * Prints the plan.
+ * @throws ConfigError
+ */
+async function planChange(session: Locked, situation: Situation, options: RollbackOptions): Promise<Change> {
+  const { history, members, destination } = situation;
   const { application } = history;
-  const { title, entries, record, isWhole, failed, named = [] } = destination;
-  const existing = await outlasting(session, () => readAll(session, entries));
-  const liveOf = (entry: Entry) => findSame(existing, entry)?.live;
-
-  const isOwn = (entry: Entry) => liveOf(entry) === undefined || belongsTo(liveOf(entry), application);
-  const isAllowed = (entry: Entry) => entry.content !== 'withheld' && (isOwn(entry) || findSame(named, entry) !== undefined);
-  const snapshots = snapshotsOf(entries.filter(isAllowed), (entry) => (isOwn(entry) ? markOf(application) : undefined), title);
-  const wanted = snapshots.map((one) => (options.secrets === 'keep' ? withCurrentKeys(one, findSame(existing, one)?.live) : one));
-
-  // An unsigned record cannot show that an object was not part of its release.
-  const source = failed ?? record;
-  const isTrusted = source !== undefined && history.isSigned(source);
-  const later = members.objects.filter((object) => isRestorable(object) && findSame(entries, object) === undefined);
-  const candidates = later.filter((object) => isTrusted || isOrdinary(object, application.namespace));
-  const sorted = await outlasting(session, () => sortLeftovers(session, candidates, wanted));
-  const stillKept = members.kept
-    .filter((object) => findSame(wanted, object) === undefined)
-    .map((object) => ({ ...object, reason: '' }));
-  const plan = await outlasting(session, () =>
-    planRelease(session, wanted, { application, isWhole: false, removed: sorted.removable }),
-  );
+  const { title, release, withdraws, failed, named } = destination;
+  const { wanted, untouched } = await outlasting(session, () => wantedAt(session, situation, options));
+  const later = laterObjects(situation);
+  const left = await outlasting(session, () => sortLeftovers(session, later.removable, wanted));
+  const removed = left.removable;
+  const plan = await outlasting(session, () => planRelease(session, wanted, { application, isWhole: false, removed }));
 
   const rows = [
-    ...sorted.removable.map((object): Row => ({ verb: 'remove', object, details: 'came with a later release' })),
-    ...sorted.protected.map(
+    ...removed.map((object): Row => ({ verb: 'remove', object, details: 'came with a later release' })),
+    ...left.protected.map(
       (object): Row => ({ verb: 'keep', object, details: `came with a later release, but ${object.reason}` }),
     ),
   ];
-  const untouched = [
-    ...entries.filter((entry) => isRestorable(entry) && !isAllowed(entry)),
-    ...later.filter((object) => !candidates.includes(object)),
-  ];
-  const warnings = [...history.warnings, ...plan.warnings];
-  if (untouched.length > 0)
+  const warnings = [...history.warnings];
+  const stay = namesOf(session, [...untouched, ...later.untrusted]);
+  if (stay !== '')
     warnings.push(
-      `these stay as they are, because they have left the application, or because no administrator has signed their record: ${namesOf(session, untouched)}`,
+      `these stay as they are, because they have left the application, or because no administrator has signed their record: ${stay}`,
     );
-  for (const line of renderPlan(
-    session.home,
-    { ...plan, warnings, unchecked: [...session.unlocked, ...plan.unchecked] },
-    { title, rows },
-  ))
-    session.print(line);
+  printPlan(session, plan, { title, rows, warnings });
 
-  const hasWork = rows.length > 0 || plan.steps.some(({ action }) => action !== 'keep');
-  if (!hasWork && failed !== undefined)
+  const differs = rows.length > 0 || hasWork({ steps: plan.steps, removed });
+  if (!differs && failed !== undefined && !leavesPendingChanges(situation))
     session.print(`Release ${failed.number} failed, and is put back. To go further back, pass a release's number to --rollback.`);
-  if (options.isDryRun) return true;
-  if (options.secrets === undefined) refuseChangedKeys(session, plan.steps, failed);
 
-  const change = {
+  const concernsApplication = named?.some(({ live }) => belongsTo(live, application)) ?? true;
+  return {
     history,
     steps: plan.steps,
-    leftovers: { removable: sorted.removable, protected: [...sorted.protected, ...stillKept] },
+    removed,
+    kept: [...left.protected, ...members.kept.filter((object) => findSame(wanted, object) === undefined)],
     disowned: [],
-    others: members.objects.filter((object) => findSame([...wanted, ...candidates], object) === undefined),
+    others: members.objects.filter((object) => findSame([...wanted, ...later.removable], object) === undefined),
     origin: 'rollback',
-    returnsTo: isWhole && record !== undefined ? positionOf(record) : undefined,
-    withdrawsAfter: record && positionOf(record),
-    commit: isWhole ? record?.commit : undefined,
+    returnsTo: release && positionOf(release),
+    withdraws: concernsApplication && (differs || named === undefined) ? withdraws : [],
+    commit: release?.commit,
     imageSources: history.newest?.imageSources ?? {},
-    isRecorded: hasWork || failed === undefined,
-  } as const;
-  // The way back from this return would be the failed release.
-  const hasSucceeded = await carryOut(
-    session,
-    change,
-    { ...options, keepsFailed: options.keepsFailed || failed !== undefined },
-    startMs,
+    isRecorded:
+      concernsApplication && !leavesPendingChanges(situation) && (differs || (failed === undefined && named === undefined)),
+  };
+}
+
+/** @throws ConfigError if the application could not become that release */
+async function wantedAt(
+  session: Session,
+  { history, destination: { title, entries, named = [] } }: Situation,
+  { secrets }: RollbackOptions,
+): Promise<{ readonly wanted: readonly Wanted[]; readonly untouched: readonly Entry[] }> {
+  const { application } = history;
+  const existing = await readAll(session, entries);
+  const liveOf = (entry: Omit<Entry, 'content'>) => findSame(existing, entry)?.live;
+  const isOwn = (entry: Entry) => liveOf(entry) === undefined || belongsTo(liveOf(entry), application);
+  const allowed = entries.filter(
+    (entry) => entry.content !== 'withheld' && (isOwn(entry) || findSame(named, entry) !== undefined),
   );
-  if (hasSucceeded && !hasWork && failed !== undefined && isPending(failed)) {
-    history.add({ ...failed, result: 'undone' });
-    await tryToStore(session, history);
+
+  const running = isPending(history.newest) ? history.newest : lastGood(history.records);
+  const isUnchanged = (entry: Entry) =>
+    digestOf(entry) !== undefined && digestOf(entry) === digestOf(findSame(running?.objects ?? [], entry));
+  const untouched = entries.filter((entry) => isRestorable(entry) && !allowed.includes(entry) && !isUnchanged(entry));
+  const essential = untouched.filter((entry) => entry.content === 'withheld' && (isWorkload(entry) || isCustom(entry)));
+  if (essential.length > 0) {
+    throw new ConfigError(
+      `nothing was changed: ${namesOf(session, essential)} can go back only if an administrator has made that release and runs this command. Deploy the earlier files instead`,
+    );
   }
-  return hasSucceeded;
+
+  const snapshots = snapshotsOf(allowed, (entry) => (isOwn(entry) ? markOf(application) : undefined), title);
+  return { wanted: snapshots.map((one) => (secrets === 'keep' ? withCurrentKeys(one, liveOf(one)) : one)), untouched };
+}
+
+/** The objects that later releases have created. Those that they have only adopted stay. */
+function laterObjects({ history, members, destination }: Situation): {
+  readonly removable: readonly Live[];
+  readonly untrusted: readonly Live[];
+} {
+  const { entries, release, failed, named } = destination;
+  const absent = members.objects.filter(
+    (object) => named === undefined && isRestorable(object) && findSame(entries, object) === undefined,
+  );
+  const creators = (object: Live) =>
+    history.records.filter(({ number, created }) => number > (release?.number ?? 0) && created.includes(identityOf(object)));
+  const later = absent.filter((object) => creators(object).length > 0);
+
+  // An unsigned record cannot show that an object was not part of its release.
+  const source = failed ?? release;
+  const isTrusted = (object: Live) =>
+    source !== undefined && history.isSigned(source) && creators(object).some((record) => history.isSigned(record));
+  const removable = later.filter((object) => isTrusted(object) || isOrdinary(object, history.application.namespace));
+  return { removable, untrusted: later.filter((object) => !removable.includes(object)) };
 }
 
 /** Keeps a Secret's values, and adds only the keys that it has lost, which the earlier pods may need. */
@@ -290,19 +208,17 @@ function withCurrentKeys(wanted: Wanted, live: KubernetesObject | undefined): Wa
 }
 
 /**
- * An earlier password may have been rotated since, in the database or at a provider.
- * @param failed a release whose own values are put back without a question
+ * An earlier password may have been rotated since, in the database or at a provider. The values of a failed release are
+ * put back without a question.
  * @throws ConfigError
  */
-function refuseChangedKeys(session: Session, steps: readonly Step[], failed: ReleaseRecord | undefined): void {
+function refuseChangedKeys(session: Session, steps: readonly Step[], { history, destination }: Situation): void {
   const lines = steps.flatMap((step) => {
     if (kindOf(step) !== 'Secret' || !step.changesData) return [];
-    const [now, then, ofFailed] = [step.live, step.result, contentOf(findSame(failed?.objects ?? [], step))].map((one) =>
-      recordAt(one, 'data'),
-    );
-    const keys = Object.keys({ ...now, ...then }).filter(
-      (key) => now?.[key] !== then?.[key] && (failed === undefined || now?.[key] !== ofFailed?.[key]),
-    );
+    const now = recordAt(step.live, 'data');
+    const then = recordAt(step.result, 'data');
+    const isOfFailed = (key: string) => destination.failed !== undefined && isPendingValue(history, step, key, now[key]);
+    const keys = Object.keys({ ...now, ...then }).filter((key) => now[key] !== then[key] && !isOfFailed(key));
     return keys.length === 0 ? [] : `${nameIn(session.home, step)}: ${keys.join(', ')}`;
   });
   if (lines.length === 0) return;

@@ -1,7 +1,7 @@
 import { hasReason, ignoreNotFound, type Persisted, type ResourceNames, StatusError } from '@flotilla/api';
 import { retry } from '@flotilla/base';
 import { type ApiClient, ConnectionError } from '@flotilla/client';
-import type { Named } from './objects.js';
+import { type Named, nameIn } from './objects.js';
 import type { Redactor } from './redact.js';
 
 /** Bounds the requests that a large release has in flight. */
@@ -79,4 +79,18 @@ export function outlasting<T>({ client, signal }: Pick<Session, 'client' | 'sign
     return isOutage(error) && client.clock.monotonicMs() - firstFailureMs < outageMsMax ? retryDelayMs : undefined;
   };
   return retry(work, delayAfter, client.clock, signal);
+}
+
+export function namesOf({ home }: Session, objects: readonly Named[]): string {
+  return objects.map((object) => nameIn(home, object)).join(', ');
+}
+
+export async function userName({ client, signal }: Session): Promise<string | undefined> {
+  const { status } = await client.request<{ readonly status?: { readonly userInfo?: { readonly username?: string } } }>({
+    method: 'POST',
+    path: '/apis/authentication.k8s.io/v1/selfsubjectreviews',
+    body: { apiVersion: 'authentication.k8s.io/v1', kind: 'SelfSubjectReview' },
+    signal,
+  });
+  return status?.userInfo?.username;
 }

@@ -201,8 +201,10 @@ describe('an application', { concurrency: true }, () => {
 
   test('files without a name are a release of the application that has them, and remove nothing', async () => {
     const app = await newNamespace();
+    await ok(app.deploy([web(), settings()]));
     await ok(app.deploy([web(), settings()], shop));
-    assert.match(await app.deploy([web({ version: 'v2' })]), /^ok\nPlan for release 2 of shop/);
+    assert.deepEqual(await app.records(), ['1 good found', '2 good']);
+    assert.match(await app.deploy([web({ version: 'v2' })]), /^ok\nPlan for release 3 of shop/);
     assert.match(await app.deploy([web({ version: 'v2' })], shop), /^threw.*left the files: configmap\/settings/s);
   });
 
@@ -234,6 +236,7 @@ describe('an application', { concurrency: true }, () => {
     const files = [web(), claim('uploads'), secret({ A: '1' }), settings('shared'), set('db', {}, readsSecret), set('owner', {})];
     assert.match(await app.deploy(files, shop), /^threw.*pass --create-namespace/s);
     await ok(app.deploy(files, { ...shop, createsNamespaces: true }));
+    assert.match(await app.deploy(files, shop), /^ok\nNothing to change/);
 
     const { uid } = (await app.request('GET', 'statefulsets/owner')).metadata;
     const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'owner', uid }];
@@ -399,6 +402,13 @@ describe('the plan', { concurrency: true }, () => {
 
     assert.match(await app.deploy(files('done2'), shop), /^ok.*Skipped hooks: job\/seed \(post-install\), job\/test \(test\)/s);
     assert.deepEqual([await app.names('jobs'), await app.pods('seed')], ['migrate seed', pods]);
+  });
+
+  test('runs an install hook that a failed first release in a new namespace has not reached', async () => {
+    const app = new Releases(cluster(), 'hooked');
+    const seed = workload('Job', 'seed', { version: 'done', annotations: { 'helm.sh/hook': 'post-install' } });
+    assert.match(await app.deploy([web(stuck), seed], { ...shop, createsNamespaces: true }), /^failed/);
+    assert.match(await app.deploy([web(), seed], shop), /^ok.*job\/seed succeeded/s);
   });
 
   test('says when the order explains a failure', async () => {

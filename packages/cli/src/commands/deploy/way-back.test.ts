@@ -32,6 +32,16 @@ function nightly(schedule: string) {
   return manifest('batch/v1', 'CronJob', 'nightly', { spec: { schedule, jobTemplate: { spec: { template } } } });
 }
 
+function volumeFor(namespace: string) {
+  const spec = {
+    capacity: { storage: '1Gi' },
+    accessModes: ['ReadWriteOnce'],
+    hostPath: { path: '/unused' },
+    claimRef: { namespace, name: 'data' },
+  };
+  return manifest('v1', 'PersistentVolume', namespace, { spec });
+}
+
 describe('a failed release', { concurrency: true }, () => {
   test('puts back Secrets, Services, CronJobs and workloads, removes what it has created, and leaves claims', async () => {
     const app = await newNamespace();
@@ -85,13 +95,7 @@ describe('a failed release', { concurrency: true }, () => {
 
   test('keeps a workload that has started on its claim, with its configuration, until a rollback asks for it', async () => {
     const app = await newNamespace();
-    const volume = {
-      capacity: { storage: '1Gi' },
-      accessModes: ['ReadWriteOnce'],
-      hostPath: { path: '/unused' },
-      claimRef: { namespace: app.namespace, name: 'data' },
-    };
-    await cluster().apply([manifest('v1', 'PersistentVolume', app.namespace, { spec: volume })]);
+    await cluster().apply([volumeFor(app.namespace)]);
     const db = (version: string, container = {}) =>
       workload('Deployment', 'db', onClaim({ version, container: { ...readsSecret, ...container } }));
     assert.match(await ok(app.deploy([claim(), secret({ A: '1' }), db('v1'), web()])), /deployment\/db is ready/);
@@ -110,8 +114,39 @@ describe('a failed release', { concurrency: true }, () => {
       ['app:v3', { A: '3' }, 'app:v1'],
     );
 
+    assert.match(await app.deploy([claim(), secret({ A: '3' }), db('v4', stuck.container), web()]), /^failed.*--rollback$/s);
+    assert.equal(await app.image('deployments/db'), 'app:v3');
+
     await ok(app.rollBack());
     assert.deepEqual([await app.image('deployments/db'), await app.secretData()], ['app:v1', { A: '1' }]);
+  });
+
+  test('keeps a password that was rotated after an interrupted release, and does not take that release for a good one', async () => {
+    const app = await newNamespace();
+    const envFrom = [...readsSecret.envFrom, { configMapRef: { name: 'settings' } }];
+    const files = (A: string, container = {}) => [
+      secret({ A, B: A }),
+      manifest('v1', 'ConfigMap', 'settings', { data: { A } }),
+      reader('v1', { envFrom, ...container }),
+    ];
+    await ok(app.deploy(files('1')));
+    await app.deploy(files('2'), interruptAt(/^configmap\/settings updated/));
+    await app.request('PATCH', 'secrets/app', { stringData: { A: 'rotated' } });
+
+    assert.match(await app.deploy(files('3', stuck.container)), /^failed/);
+    assert.deepEqual(
+      [await app.secretData(), await app.records()],
+      [{ A: 'rotated', B: '1' }, ['1 good', '2 unfinished', '3 undone']],
+    );
+  });
+
+  test('goes back to what it found, even if that was not ready', async () => {
+    const app = await newNamespace();
+    await ok(app.deploy([web()]));
+    cluster().setPodFate({ namespace: app.namespace, labels: { version: 'by-hand' } }, 'unready');
+    await app.request('PATCH', 'deployments/web', { spec: (web({ version: 'by-hand' }) as Deployment).spec });
+    assert.match(await app.deploy([web(stuck)], { timeoutMs: 3_000 }), /^failed/);
+    assert.equal(await app.image(), 'app:by-hand');
   });
 
   test('frees a StatefulSet whose new pod never became ready', async () => {
@@ -150,6 +185,8 @@ describe('a failed release', { concurrency: true }, () => {
     assert.doesNotMatch(await ok(app.deploy(site('v1'))), /Warning|Not checked/);
     assert.match(await app.deploy(site('broken')), /^failed.*answered before this release, and now gives status 500/s);
     assert.equal(await app.image(), 'app:v1');
+    const parked = workload('Deployment', 'worker', { spec: { replicas: 0 } });
+    assert.match(await app.deploy([...site('broken').slice(0, 1), parked]), /^failed.*now gives status 500/s);
 
     server.close();
     assert.match(await app.deploy(site('broken')), /^ok.*Not checked: whether http:\S+ answers/s);
@@ -253,6 +290,58 @@ describe('a rollback', { concurrency: true }, () => {
     assert.equal(await app.image(), 'app:v3');
     await ok(app.rollBack(`deployment/web@${setOf('v2')?.annotations?.['deployment.kubernetes.io/revision']}`));
     assert.equal(await app.image(), 'app:v2');
+  });
+
+  test('keeps what a later release has only adopted, and never runs two pods on a claim that kubectl has set up', async () => {
+    const app = await newNamespace();
+    const db = (version: string) => workload('Deployment', 'db', onClaim({ version }));
+    await cluster().apply([volumeFor(app.namespace)]);
+    await app.request('POST', 'persistentvolumeclaims', claim());
+    await app.request('POST', 'deployments', db('v1'));
+    await eventually(async () => (await app.request<Deployment>('GET', 'deployments/db')).status?.availableReplicas === 1);
+    await ok(app.deploy([db('v2')], shop));
+    await app.request('POST', 'services', service('db'));
+    await ok(app.deploy([db('v3'), service('db')], shop));
+
+    await ok(app.rollBack('1'));
+    const { spec } = await app.request<Deployment>('GET', 'deployments/db');
+    assert.deepEqual(
+      [await app.image('deployments/db'), spec?.strategy?.type, await app.names('services')],
+      ['app:v1', 'Recreate', 'db'],
+    );
+  });
+
+  test("of a workload leaves the others alone, and takes a failed release's configuration with it", async () => {
+    const app = await newNamespace();
+    const worker = (version: string) => workload('Deployment', 'worker', { version });
+    const images = async () => `${await app.image()} ${await app.image('deployments/worker')}`;
+    for (const [site, other] of [
+      ['v1', 'v1'],
+      ['v2', 'v2'],
+      ['v3', 'v2'],
+    ] as const)
+      await ok(app.deploy([secret({ A: '1' }), reader(site), worker(other)]));
+
+    await ok(app.rollBack('deployment/worker'));
+    await app.request('PATCH', 'deployments/worker', { spec: { replicas: 0 } });
+    await ok(app.rollBack('deployment/web'));
+    assert.equal(await images(), 'app:v2 app:v1');
+
+    await app.deploy([secret({ A: 'broken' }), reader('v4', stuck.container)], { keepsFailed: true });
+    await ok(app.rollBack('deployment/web'));
+    assert.deepEqual([await images(), await app.secretData()], ['app:v2 app:v1', { A: '1' }]);
+  });
+
+  test('that has failed is put back, and its repetition tries again', async () => {
+    const app = await newNamespace();
+    for (const version of ['v1', 'v2']) await ok(app.deploy([web({ version })]));
+    const earlierPods = { namespace: app.namespace, labels: { version: 'v1' } };
+    cluster().setPodFate(earlierPods, 'unready');
+    assert.match(await app.rollBack(undefined, { timeoutMs: 3_000 }), /^failed.*Put back/s);
+
+    cluster().setPodFate(earlierPods, 'ready');
+    await ok(app.rollBack());
+    assert.equal(await app.image(), 'app:v1');
   });
 
   test('undoes the release of a user who may only patch one Deployment, and who learns what is hidden', async () => {

@@ -189,12 +189,16 @@ async function compareDeployment(checks: Checks, written: Wanted, live: Persiste
  */
 export async function planSnapshot(
   checks: Checks,
-  target: Wanted,
+  recorded: Wanted,
   live: Persisted | undefined,
   configuration: readonly Step[],
   restartsReaders: boolean,
 ): Promise<Step> {
-  const isScaled = await keepsReplicas(checks, target, live);
+  const isScaled = await keepsReplicas(checks, recorded, live);
+  // What kubectl has created has the default strategy, with which two pods would share a claim.
+  const recreating =
+    kindOf(recorded) === 'Deployment.apps' ? await withRecreateStrategy(checks, recorded, live, isScaled) : undefined;
+  const target = { ...recorded, object: recreating ?? recorded.object };
   const step = await compare(checks, target, live, isScaled);
   const changed = changedAmong({ outdated: [], untracked: namesReadBy(target) }, target, configuration);
   if (!restartsReaders || live === undefined || step.changesTemplate || changed.length === 0) return step;

@@ -1,4 +1,5 @@
 import { fieldAt, isJob, type Named, nameIn } from '../objects.js';
+import type { Locked } from '../run/with-session.js';
 import type { Action, Plan, Step } from './step.js';
 
 const verbs: Readonly<Record<Action, string>> = { create: 'create', update: 'update', replace: 'run', await: 'wait', keep: '' };
@@ -16,13 +17,13 @@ interface Extras {
   /** What will be loaded, one line each. */
   readonly images?: readonly string[];
   readonly rows: readonly Row[];
+  readonly warnings: readonly string[];
+  readonly unchecked?: readonly string[];
 }
 
-export function renderPlan(
-  home: string,
-  { steps, warnings, unchecked }: Plan,
-  { title, images = [], rows }: Extras,
-): readonly string[] {
+export function printPlan(session: Locked, plan: Plan, { title, images = [], rows, warnings, unchecked = [] }: Extras): void {
+  const { home, redactor } = session;
+  const { steps } = plan;
   const active = steps.filter(({ action }) => action !== 'keep');
   const all = [...active.map((step) => ({ verb: verbOf(step), object: step, details: step.details.join(', ') })), ...rows];
   const width = Math.max(...all.map(({ object }) => nameIn(home, object).length));
@@ -34,11 +35,12 @@ export function renderPlan(
   const lines = [...images.map((line) => `  image   ${line}`), ...table];
   if (keptCount > 0) lines.push(`  ${keptCount} unchanged`);
 
-  return [
+  const printed = [
     ...(all.length === 0 ? [`Nothing to change in namespace ${home}.`] : [`Plan for ${title} in namespace ${home}:`, ...lines]),
-    ...warnings.map((warning) => `Warning: ${warning}`),
-    ...unchecked.map((subject) => `Not checked: ${subject}`),
+    ...[...warnings, ...plan.warnings].map((warning) => `Warning: ${redactor.message(warning)}`),
+    ...[...session.unlocked, ...unchecked, ...plan.unchecked].map((subject) => `Not checked: ${subject}`),
   ];
+  for (const line of printed) session.print(line);
 }
 
 function verbOf(step: Step): string {

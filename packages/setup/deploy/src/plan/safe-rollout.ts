@@ -3,6 +3,7 @@
 import { type KubernetesObject, type Persisted, resourceTypes } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
 import { annotationOf, fieldAt, findSame, kindOf, listAt, selectsPodsOf, shortName, textAt, withField } from '../objects.js';
+import { lastAppliedOf } from '../record/snapshot.js';
 import { listLive, readLive } from '../session.js';
 import { isForOneNode, writableClaimsOf } from './claims.js';
 import { asForbidden } from './dependencies.js';
@@ -98,7 +99,7 @@ export async function withRecreateStrategy(
 ): Promise<KubernetesObject | undefined> {
   const { object, namespace } = deployment;
   const replicas = (keepsReplicas ? undefined : fieldAt(object, 'spec', 'replicas')) ?? fieldAt(live, 'spec', 'replicas') ?? 1;
-  const strategy = fieldAt(object, 'spec', 'strategy');
+  const strategy = fieldAt(deployment.isSnapshot ? lastAppliedOf(object) : object, 'spec', 'strategy');
   if (Number(replicas) > 1 || fieldAt(strategy, 'type') || fieldAt(strategy, 'rollingUpdate')) return undefined;
 
   for (const { claimName = '' } of writableClaimsOf(deployment, object)) {

@@ -35,7 +35,7 @@ export function belongsTo(object: KubernetesObject | undefined, application: App
 }
 
 /** Files without a name are recorded under one such as `deployment.web`. An application with a real name takes their objects. */
-function isUnnamed({ name }: Application): boolean {
+export function isUnnamed({ name }: Application): boolean {
   return name.includes('.');
 }
 

@@ -1,5 +1,6 @@
 import { equalJson, type KubernetesObject, type Persisted } from '@flotilla/api';
 import { findSame, imagesOf, isRestorable, isWorkload, kindOf, type Named, podSpecOf, withoutRepeats } from '../objects.js';
+import { changesRecord } from '../plan/changes.js';
 import { type Live, readAll, type Session } from '../session.js';
 import { readinessOf } from '../wait/readiness.js';
 import { belongsTo } from './application.js';
@@ -28,10 +29,9 @@ export interface Members {
 export async function readMembers(session: Session, { application, records }: History): Promise<Members> {
   const inEffect = recordsInEffect(records);
   const named = withoutRepeats(inEffect.flatMap(({ objects, kept }) => [...objects, ...kept]));
-  // The kind is compared, because a forged record could name a claim as if it were something else.
-  const existing = (await readAll(session, named)).filter(
-    ({ type, live }) => belongsTo(live, application) && live.kind === type.kind,
-  );
+  // A forged record could name a claim as another kind, or one object a second time under a namespace that it does not have.
+  const isGenuine = ({ type, namespace, live }: Live) => live.kind === type.kind && live.metadata.namespace === namespace;
+  const existing = (await readAll(session, named)).filter((object) => belongsTo(object.live, application) && isGenuine(object));
 
   const keptNames = records.at(-1)?.kept ?? [];
   return {
@@ -61,7 +61,7 @@ function isSameVersion(named: Named, a: KubernetesObject | undefined, b: Persist
   if (a === undefined) return false;
   const podSpec = podSpecOf(named, b);
   if (podSpec !== undefined && !equalJson(podSpecOf(named, a), podSpec)) return false;
-  return equalJson(lastAppliedOf(a), lastAppliedOf(b));
+  return !changesRecord(a, b);
 }
 
 /**
@@ -72,20 +72,11 @@ function isSameVersion(named: Named, a: KubernetesObject | undefined, b: Persist
 export function recordWhatIsFound(history: History, objects: readonly Live[], nowMs: number): void {
   const { records, newest } = history;
   const good = lastGood(records);
-  const known = isPending(newest)
-    ? [...(newest?.objects ?? []), ...(newest?.before ?? []), ...(good?.objects ?? [])]
-    : (good?.objects ?? []);
-  const changed = objects.filter((object) => {
-    // Whoever may write a Secret may write records too.
-    if (!isRestorable(object) || kindOf(object) === 'Secret') return false;
-    const versions = known.filter((entry) => findSame([object], entry) !== undefined);
-    if (versions.length === 0) return isWorkload(object);
-    return versions.every((entry) => entry.content !== 'withheld' && !isSameVersion(object, contentOf(entry), object.live));
-  });
+  const changed = objects.filter((object) => isRestorable(object) && isUnrecorded(history, object));
   if (changed.length === 0) return;
 
   const workloads = objects.filter(isWorkload);
-  const isReady = workloads.every((workload) => readinessOf(workload, workload.live).state === 'ready');
+  const isReady = changed.filter(isWorkload).every((workload) => readinessOf(workload, workload.live).state === 'ready');
   const entries = entriesOf(objects);
   const earlier = (good?.objects ?? []).filter((entry) => findSame(changed, entry) !== undefined);
   const record: ReleaseRecord = {
@@ -99,10 +90,28 @@ export function recordWhatIsFound(history: History, objects: readonly Live[], no
     objects: entries,
     kept: newest?.kept ?? [],
     before: isReady ? undefined : withoutRepeats([...(isPending(newest) ? (newest?.before ?? []) : []), ...earlier]),
+    created: [],
     answered: [],
   };
-  if (record.returnsTo !== undefined) withdrawAfter(history, record.returnsTo);
+  if (record.returnsTo !== undefined) withdraw(history, releasesAfter(records, record.returnsTo));
   history.add(record);
+}
+
+function isUnrecorded({ records, application }: History, object: Live): boolean {
+  const inEffect = recordsInEffect(records);
+  const entriesIn = (some: readonly ReleaseRecord[]) =>
+    some.flatMap(({ objects, before = [] }) => [findSame(objects, object) ?? [], findSame(before, object) ?? []].flat());
+  const pending = isPending(records.at(-1)) ? entriesIn(inEffect.filter(isPending)) : [];
+  const versions = [...entriesIn(inEffect.filter(({ result }) => result === 'good')), ...pending];
+  // An application begins with its first workload. After that, whatever it adopts has been part of it without a record.
+  if (versions.length === 0)
+    return isWorkload(object) || (lastGood(records) !== undefined && !belongsTo(object.live, application));
+
+  // Whoever may write a Secret may write records too.
+  if (kindOf(object) === 'Secret' || versions.some(({ content }) => content === 'withheld')) return false;
+  // If the plan could not have the API check an object, as in a new namespace, the record has only its manifest.
+  const isOnlyPlanned = pending.some((entry) => contentOf(entry) !== undefined && lastAppliedOf(contentOf(entry)) === undefined);
+  return !isOnlyPlanned && !versions.some((entry) => isSameVersion(object, contentOf(entry), object.live));
 }
 
 /** Recognizes a rollback that something else has made, such as `kubectl rollout undo`. */
@@ -115,6 +124,6 @@ function returnedPosition(records: readonly ReleaseRecord[], workloads: readonly
   return match === undefined || match === lastGood(records) ? undefined : positionOf(match);
 }
 
-export function withdrawAfter(history: History, position: number): void {
-  for (const record of releasesAfter(history.records, position)) history.add({ ...record, result: 'withdrawn' });
+export function withdraw(history: History, records: readonly ReleaseRecord[]): void {
+  for (const record of records) history.add({ ...record, result: 'withdrawn' });
 }

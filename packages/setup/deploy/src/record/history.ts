@@ -115,6 +115,14 @@ export class History {
     }
   }
 
+  /** As `store`, but it returns every error as the reason, because a missing record is no reason to undo what works. */
+  tryToStore(session: Session, own?: ReleaseRecord): Promise<string | undefined> {
+    return this.store(session, own).catch((error: unknown) => {
+      if (session.signal.aborted || error instanceof TypeError) throw error;
+      return errorMessage(error);
+    });
+  }
+
   /** Deletes these records, or else all. */
   async delete(session: Session, numbers: readonly number[] = [...this.#heads.keys()]): Promise<void> {
     for (const number of numbers) {

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import type { KubernetesObject } from '@flotilla/api';
 import type { ImageSources } from '../images.js';
 import type { Named } from '../objects.js';
@@ -16,6 +17,10 @@ export type Result = (typeof results)[number];
 /** One version of an object. It is `withheld` if the record may not decide on its content. */
 export interface Entry extends Named {
   readonly content: KubernetesObject | 'absent' | 'withheld';
+  /** Of withheld content, so that a rollback can tell whether it would have changed. */
+  readonly digest?: string | undefined;
+  /** In `before`: a later version has run on a claim, so only a rollback may bring this one back. */
+  readonly isHeld?: boolean | undefined;
 }
 
 /** An object that has left the files, but was not removed. */
@@ -38,6 +43,8 @@ export interface ReleaseRecord {
   readonly imageSources: ImageSources;
   readonly objects: readonly Entry[];
   readonly kept: readonly Kept[];
+  /** The identities of the objects that it has created, as opposed to adopted. A rollback removes only those. */
+  readonly created: readonly string[];
   /** What must be put back to undo it, while it is unfinished or failed. A first release has nothing to go back to. */
   readonly before?: readonly Entry[] | undefined;
   /** The URLs that answered before it. */
@@ -84,6 +91,11 @@ export function expiredRecords(records: readonly ReleaseRecord[]): readonly Rele
 
 export function contentOf(entry: Entry | undefined): KubernetesObject | undefined {
   return typeof entry?.content === 'object' ? entry.content : undefined;
+}
+
+export function digestOf(entry: Entry | undefined): string | undefined {
+  const content = contentOf(entry);
+  return content === undefined ? entry?.digest : createHash('sha256').update(JSON.stringify(content)).digest('hex');
 }
 
 /** Leaves out the other fields, because the argument may be a whole step. */

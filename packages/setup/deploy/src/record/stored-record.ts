@@ -8,13 +8,13 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { isRecord, releaseImagesAnnotation, releaseRecordLabel, type Secret } from '@flotilla/api';
 import { annotationOf, fieldAt, identityOf, kindOf, textAt } from '../objects.js';
 import type { Application } from './application.js';
-import { contentOf, type Entry, entryOf, type ReleaseRecord, results } from './record.js';
+import { contentOf, type Entry, type ReleaseRecord, results } from './record.js';
 import { confined, signatureOf } from './trust.js';
 
 /** Outside the signed data, because a later rollback changes it. */
 export const resultAnnotation = 'flotilla.local/release-result';
 const format = 1;
-const secretType = 'flotilla.local/release';
+export const recordSecretType = 'flotilla.local/release';
 /** A Secret holds 1 MiB. */
 const chunkBytes = 900_000;
 const decodedBytesMax = 64 * 2 ** 20;
@@ -72,12 +72,14 @@ export function encodeRecord(
 ): { readonly head: Secret; readonly parts: readonly Secret[] } {
   const home = application.namespace;
   const elsewhere = new Map<string, Record<string, unknown>>();
-  const withoutOthersData = (list: string) => (entry: Entry) => {
-    const { namespace = home } = entry;
-    if (kindOf(entry) !== 'Secret' || namespace === home || contentOf(entry) === undefined) return entry;
-    elsewhere.set(namespace, { ...elsewhere.get(namespace), [`${list} ${identityOf(entry)}`]: entry.content });
-    return entryOf(entry, 'withheld');
-  };
+  const withoutOthersData =
+    (list: string) =>
+    (entry: Entry): Entry => {
+      const { namespace = home } = entry;
+      if (kindOf(entry) !== 'Secret' || namespace === home || contentOf(entry) === undefined) return entry;
+      elsewhere.set(namespace, { ...elsewhere.get(namespace), [`${list} ${identityOf(entry)}`]: entry.content });
+      return { ...entry, content: 'withheld' };
+    };
   const objects = record.objects.map(withoutOthersData('objects'));
   const before = record.before?.map(withoutOthersData('before'));
 
@@ -88,7 +90,7 @@ export function encodeRecord(
   ];
   const partList = chunks.map(({ namespace, chunk }) => `${namespace} ${hashOf(chunk)}`).join('\n');
 
-  const common = { apiVersion: 'v1', kind: 'Secret', type: secretType } as const;
+  const common = { apiVersion: 'v1', kind: 'Secret', type: recordSecretType } as const;
   const metadata = {
     name: recordName(application, number),
     namespace: home,
@@ -142,7 +144,7 @@ export async function decodeRecord(
   }
   const withOthersData = (list: string) => (entry: Entry) => {
     const content = fieldAt(elsewhere.get(entry.namespace ?? ''), `${list} ${identityOf(entry)}`);
-    return content === undefined ? entry : entryOf(entry, content as Entry['content']); // its hash is signed
+    return content === undefined ? entry : { ...entry, content: content as Entry['content'] }; // its hash is signed
   };
   const complete = {
     ...record,
@@ -164,6 +166,7 @@ function checkRecord(value: Readonly<Record<string, unknown>>): ReleaseRecord {
     isRecord(value['imageSources']) &&
     isListOf(value['images'], isText) &&
     isListOf(value['answered'], isText) &&
+    isListOf(value['created'], isText) &&
     isListOf(value['kept'], isNamed) &&
     isListOf(value['objects'], isEntry) &&
     isListOf(value['before'] ?? [], isEntry);
@@ -175,13 +178,14 @@ function checkRecord(value: Readonly<Record<string, unknown>>): ReleaseRecord {
 
 /** Each of these becomes a segment of a request's path. */
 function isNamed(value: unknown): boolean {
-  const segments = [
-    textAt(value, 'type', 'group') || 'core',
-    ...['version', 'plural', 'kind'].map((field) => textAt(value, 'type', field)),
-    textAt(value, 'name'),
+  const names = [
+    fieldAt(value, 'type', 'group') || 'core',
+    ...['version', 'plural', 'kind'].map((field) => fieldAt(value, 'type', field)),
     fieldAt(value, 'namespace') ?? 'none',
   ];
-  return segments.every((segment) => typeof segment === 'string' && /^(?!\.+$)[^/%\p{Cc}]+$/u.test(segment));
+  // The names of some kinds, such as roles, may have almost any character.
+  const isObjectName = /^(?!\.+$)[^/\\%?#\p{Cc}]+$/u.test(textAt(value, 'name') ?? '');
+  return isObjectName && names.every((name) => typeof name === 'string' && /^[a-z0-9][a-z0-9.-]*$/i.test(name));
 }
 
 function isEntry(value: unknown): boolean {

@@ -7,7 +7,7 @@ import { createHmac, randomBytes } from 'node:crypto';
 import { equalJson, hasReason, ignoreNotFound, outsideReferences, resourceTypes } from '@flotilla/api';
 import { type Named, textAt } from '../objects.js';
 import { ignoreForbidden, type Session } from '../session.js';
-import { contentOf, type Entry, entryOf, type ReleaseRecord } from './record.js';
+import { contentOf, digestOf, type Entry, entryOf, type ReleaseRecord } from './record.js';
 
 const keySecret = { namespace: 'kube-system', name: 'flotilla-release-key' };
 
@@ -65,7 +65,7 @@ export function confined(record: ReleaseRecord, home: string): ReleaseRecord {
     const object = contentOf(entry);
     const isAllowed =
       isOrdinary(entry, home) && (object === undefined || outsideReferences(entry.type, object, () => undefined).length === 0);
-    return isAllowed ? entry : entryOf(entry, 'withheld');
+    return isAllowed ? entry : { ...entryOf(entry, 'withheld'), digest: digestOf(entry) };
   };
   return { ...record, objects: record.objects.map(confine), before: record.before?.map(confine) };
 }

@@ -1,16 +1,43 @@
 import { equalJson, isReady, type KubernetesObject, type Pod, resourceTypes } from '@flotilla/api';
-import { countAt, fieldAt, kindOf, podSpecOf, textAt } from '../objects.js';
+import { countAt, fieldAt, findSame, isConfiguration, isWorkload, kindOf, podSpecOf, selectsPodsOf, textAt } from '../objects.js';
 import { writableClaimsOf } from '../plan/claims.js';
+import { reads } from '../plan/leftovers.js';
+import { contentOf, type Entry } from '../record/record.js';
 import type { Live, Session } from '../session.js';
 import { statusesOf } from '../wait/judge.js';
 import { isOfRevision, isOwnedBy, listRevisions, listSelected } from '../wait/revisions.js';
+
+/**
+ * Marks the earlier versions that must not come back by themselves: those of workloads that have started on their claims,
+ * and of what those workloads need.
+ * @param existing the live versions of the entries
+ */
+export async function markHeld(session: Session, before: readonly Entry[], existing: readonly Live[]): Promise<readonly Entry[]> {
+  const held: Live[] = [];
+  for (const workload of existing.filter(isWorkload)) {
+    const earlier = contentOf(findSame(before, workload));
+    if (earlier !== undefined && (await hasStartedOnClaim(session, workload, earlier))) held.push(workload);
+  }
+
+  const isHeld = (entry: Entry) =>
+    findSame(held, entry) !== undefined || held.some((workload) => isNeededBy(workload, entry, existing));
+  return before.map((entry) => (isHeld(entry) ? { ...entry, isHeld: true } : entry));
+}
+
+/** A workload that keeps running keeps its configuration, and the Services that lead to it. */
+function isNeededBy(workload: Live, entry: Entry, existing: readonly Live[]): boolean {
+  if (isConfiguration(entry) || kindOf(entry) === 'ServiceAccount') return reads({ ...workload, object: workload.live }, entry);
+
+  const isService = kindOf(entry) === 'Service' && entry.namespace === workload.namespace;
+  return isService && selectsPodsOf(findSame(existing, entry)?.live, workload, workload.live);
+}
 
 /**
  * Whether a new container has started on a workload's claim in place of the earlier one. It may be converting the data,
  * which the earlier version could then not read, or could damage.
  * @param earlier the workload before the release
  */
-export async function hasStartedOnClaim(session: Session, workload: Live, earlier: KubernetesObject): Promise<boolean> {
+async function hasStartedOnClaim(session: Session, workload: Live, earlier: KubernetesObject): Promise<boolean> {
   const { live } = workload;
   const writers = writableClaimsOf(workload, live).flatMap(({ containers }) => containers);
   const isSame = equalJson(

@@ -1,8 +1,8 @@
 /** Undoes a release that has failed. */
 
 import type { Persisted } from '@flotilla/api';
-import { findSame, isConfiguration, isRestorable, isWorkload, kindOf, type Named, nameIn, selectsPodsOf } from '../objects.js';
-import { type Protected, reads, sortLeftovers } from '../plan/leftovers.js';
+import { findSame, isRestorable, isWorkload, type Named } from '../objects.js';
+import { type Protected, sortLeftovers } from '../plan/leftovers.js';
 import { inReleaseOrder } from '../plan/order.js';
 import { newChecks, planSteps } from '../plan/plan.js';
 import { changesObject, type Step, type Wanted } from '../plan/step.js';
@@ -11,7 +11,7 @@ import { contentOf, type Entry } from '../record/record.js';
 import { type Live, outlasting, readAll, type Session } from '../session.js';
 import { awaitSite } from '../site/site.js';
 import { causeLines } from './failure.js';
-import { hasStartedOnClaim } from './held-workloads.js';
+import { markHeld } from './held-workloads.js';
 import { removeObjects, runSteps } from './run-steps.js';
 
 interface Undoing {
@@ -57,13 +57,10 @@ export async function putBack(session: Session, { application, before, touched, 
     const live = findSame(existing, entry)?.live;
     return live === undefined || findSame(touched, entry) !== undefined || belongsTo(live, application);
   };
-  const own = before.filter(isOurs);
-
-  const held = await outlasting(session, () => heldAmong(session, own, existing));
-  const isHeld = (entry: Entry) =>
-    held.some((workload) => findSame([workload], entry) !== undefined || isNeededBy(workload, entry, existing));
-  const returning = own.filter((entry) => !isHeld(entry));
-  const remaining = own.filter((entry) => isHeld(entry) || entry.content === 'withheld');
+  const own = await outlasting(session, () => markHeld(session, before.filter(isOurs), existing));
+  const held = own.filter((entry) => entry.isHeld && isWorkload(entry));
+  const returning = own.filter(({ isHeld }) => !isHeld);
+  const remaining = own.filter((entry) => entry.isHeld || entry.content === 'withheld');
 
   const markFor = (entry: Entry) => (findSame(existing, entry) === undefined ? markOf(application) : undefined);
   const wanted = snapshotsOf(returning, markFor, 'the earlier version');
@@ -94,25 +91,4 @@ export async function putBack(session: Session, { application, before, touched, 
 
   const restored = [...written.keys(), ...removed];
   return { restored, held, remaining: problems.length > 0 ? own : remaining, kept: leftovers.protected, problems };
-}
-
-async function heldAmong(session: Session, before: readonly Entry[], existing: readonly Live[]): Promise<readonly Live[]> {
-  const held: Live[] = [];
-  for (const workload of existing.filter(isWorkload)) {
-    const earlier = contentOf(findSame(before, workload));
-    if (earlier !== undefined && (await hasStartedOnClaim(session, workload, earlier))) held.push(workload);
-  }
-  return held;
-}
-
-/** A workload that keeps running keeps its configuration, and the Services that lead to it. */
-function isNeededBy(workload: Live, entry: Entry, existing: readonly Live[]): boolean {
-  if (isConfiguration(entry) || kindOf(entry) === 'ServiceAccount') return reads({ ...workload, object: workload.live }, entry);
-
-  const isService = kindOf(entry) === 'Service' && entry.namespace === workload.namespace;
-  return isService && selectsPodsOf(findSame(existing, entry)?.live, workload, workload.live);
-}
-
-export function namesOf({ home }: Session, objects: readonly Named[]): string {
-  return objects.map((object) => nameIn(home, object)).join(', ');
 }

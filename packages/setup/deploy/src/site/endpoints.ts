@@ -1,17 +1,17 @@
 import { resourceTypes } from '@flotilla/api';
 import { sleep } from '@flotilla/base';
-import { kindOf, type Named } from '../objects.js';
+import type { Named } from '../objects.js';
 import { ignoreForbidden, outlasting, type Session } from '../session.js';
 
 const pollMs = 100;
 /** The controller needs milliseconds. If it is down, the visit of the site shows what that means. */
 const waitMsMax = 10_000;
 
-/** Waits until the release's Services no longer list pods that were replaced, because those would answer a visit. */
-export async function awaitEndpoints(session: Session, objects: readonly Named[]): Promise<void> {
+/** Waits until these Services no longer list pods that were replaced, because those would answer a visit. */
+export async function awaitEndpoints(session: Session, services: readonly Named[]): Promise<void> {
   const { clock } = session.client;
   const startMs = clock.monotonicMs();
-  for (const service of objects.filter((object) => kindOf(object) === 'Service')) {
+  for (const service of services) {
     while (await outlasting(session, () => listsEndedPods(session, service))) {
       if (clock.monotonicMs() - startMs >= waitMsMax) return;
       await sleep(clock, pollMs, session.signal);

@@ -1,7 +1,7 @@
-import type { Ingress, KubernetesObject, Persisted, Service } from '@flotilla/api';
-import { sleep, urlHost } from '@flotilla/base';
+import type { Ingress, Persisted, Service } from '@flotilla/api';
+import { sleep } from '@flotilla/base';
 import type { Finding } from '@flotilla/why';
-import { fieldAt, isEntrance, isWorkload, kindOf, listAt, type Named, nameIn, textAt } from '../objects.js';
+import { fieldAt, kindOf, listAt, type Named, nameIn, textAt } from '../objects.js';
 import type { Step } from '../plan/step.js';
 import { ignoreForbidden, inBatches, type Live, outlasting, readLive, type Session } from '../session.js';
 import { findingsOf, NotReadyError } from '../wait/problems.js';
@@ -15,23 +15,16 @@ import {
 } from './addresses.js';
 import { awaitEndpoints } from './endpoints.js';
 import { entranceOf } from './entrance.js';
+import { gatewayApi, isEntry, surroundingsOf, type Version, workloadsBehind } from './entries.js';
+import { isGood, judgePage, pagesOf } from './judge-page.js';
 import { visit } from './visit.js';
 
-const gateways = { group: 'gateway.networking.k8s.io', version: 'v1', kind: 'Gateway', plural: 'gateways', namespaced: true };
+const gateways = { ...gatewayApi, kind: 'Gateway', plural: 'gateways' };
 const pollMs = 300;
 /** How long a new Ingress, Gateway or LoadBalancer may take to get its address. */
 const addressWaitMs = 10_000;
 /** How long a program without a readiness probe may take to listen. */
 const listenWaitMs = 30_000;
-/** How long a site that answered before may give server errors, as one does that listens before it has warmed up. */
-const errorWaitMs = 15_000;
-/** How long the gateway may take to learn of a new site's pods. */
-const newSiteWaitMs = 2_000;
-/** One good answer is not enough, because the gateway learns a moment later than we do that the earlier pods have ended. */
-const answersNeeded = 4;
-const visitIntervalMs = 100;
-/** How many paths of one host are visited. */
-const pathsMax = 5;
 
 /** Mistakes with which no request reaches a pod. */
 const brokenReasons: readonly string[] = [
@@ -52,6 +45,11 @@ export interface Site {
   readonly unchecked: readonly string[];
 }
 
+interface Page {
+  readonly entry: Version;
+  readonly page: SiteAddress;
+}
+
 interface Found {
   readonly entry: Step;
   readonly addresses: readonly SiteAddress[];
@@ -63,64 +61,64 @@ function isClosedPort({ reason, isNormal, evidence }: Finding): boolean {
   return closedReasons.includes(reason) && !(isNormal === true && evidence.some((line) => line.includes('could not be tested')));
 }
 
-function isEntry(named: Named, object: KubernetesObject): boolean {
-  if (kindOf(named) === 'Service') return ['NodePort', 'LoadBalancer'].includes(textAt(object, 'spec', 'type') ?? '');
-  return isEntrance(named);
+async function pagesAt(session: Session, entries: readonly Live[], entrance: Entrance): Promise<readonly Page[]> {
+  const pages = await inBatches(entries, async (entry) => {
+    const addresses = (await addressesOf(session, entry, entry.live, entrance)) ?? [];
+    return pagesOf(entry.live, addresses).map((page) => ({ entry: { ...entry, object: entry.live }, page }));
+  });
+  return pages.flat();
 }
 
-/** The pages to visit: each URL, or those of an Ingress's paths. */
-function pagesOf(entry: KubernetesObject, addresses: readonly SiteAddress[]): readonly SiteAddress[] {
-  return addresses
-    .filter(({ url }) => /^https?:/.test(url))
-    .flatMap((site) => {
-      const host = urlHost(new URL(site.url));
-      const rules = listAt(entry, 'spec', 'rules').filter((rule) => [undefined, host].includes(textAt(rule, 'host')));
-      const paths = rules.flatMap((rule) => listAt(rule, 'http', 'paths')).map((path) => textAt(path, 'path') ?? '/');
-      // A regular expression names no page.
-      const plain = paths.filter((path) => /^\/[\w./~-]*$/.test(path)).slice(0, pathsMax);
-      return plain.length === 0 ? site : plain.map((path) => ({ ...site, url: `${site.url}${path.slice(1)}` }));
-    });
-}
-
-/** The URLs of these objects that answer without a server error. */
+/** The URLs that lead to these objects, and answer without a server error. */
 export async function answeringUrls(session: Session, objects: readonly Live[]): Promise<readonly string[]> {
-  const entries = objects.filter((object) => isEntry(object, object.live));
+  const versions = objects.map((object) => ({ ...object, object: object.live }));
+  const entries = [...versions.filter(isEntry), ...(await surroundingsOf(session, versions)).entries];
   if (entries.length === 0) return [];
 
-  const entrance = await entranceOf(session);
-  const pages = await Promise.all(
-    entries.map(async (entry) => pagesOf(entry.live, (await addressesOf(session, entry, entry.live, entrance)) ?? [])),
-  );
-  const answering = await inBatches(pages.flat(), async (page) => {
-    const answer = await visit(page, session.signal);
-    return typeof answer === 'number' && answer < 500 ? [page.url] : [];
-  });
+  const pages = await pagesAt(session, entries, await entranceOf(session));
+  const answering = await inBatches(pages, async ({ page }) => (isGood(await visit(page, session.signal)) ? [page.url] : []));
   return [...new Set(answering.flat())];
 }
 
 /**
- * Waits until the release's Ingresses, routes and published Services lead to its pods, and visits them.
+ * Waits until the release's Ingresses, routes and published Services lead to its pods. Then it visits them, and the others
+ * that lead to its pods.
  * @param answered the URLs that answered before the release. If it is undefined, nothing has changed.
- * @throws NotReadyError if one of them does not lead to a pod, or gives a server error after it has answered
+ * @throws NotReadyError if one of them does not lead to a pod, or no longer answers
  */
 export async function awaitSite(
   session: Session,
   steps: readonly Step[],
   answered: readonly string[] | undefined,
 ): Promise<Site> {
-  const entries = steps.filter((step) => isEntry(step, step.object));
-  if (answered !== undefined) await awaitEndpoints(session, steps);
-  if (entries.length === 0) return { urls: [], warnings: [], unchecked: [] };
+  const own = steps.filter(isEntry);
+  const outside = await outlasting(session, () => surroundingsOf(session, answered === undefined ? [] : steps));
+  const objects = [...steps, ...outside.services];
+  if (answered !== undefined)
+    await awaitEndpoints(
+      session,
+      objects.filter((object) => kindOf(object) === 'Service' && workloadsBehind(object, objects).length > 0),
+    );
+  const hidden =
+    outside.isHidden && own.length === 0
+      ? ['whether a site of these pods still answers, because you may not list Services and Ingresses']
+      : [];
+  if (own.length + outside.entries.length === 0) return { urls: [], warnings: [], unchecked: hidden };
 
   const entrance = await outlasting(session, () => entranceOf(session));
   const found: Found[] = [];
-  for (const entry of entries) found.push(await outlasting(session, () => awaitEntry(session, entry, entrance)));
+  for (const entry of own) found.push(await outlasting(session, () => awaitEntry(session, entry, entrance)));
 
-  // A site without pods answers with an error, as its files have asked.
-  const isStopped = (step: Step) => isWorkload(step) && fieldAt(step.result ?? step.object, 'spec', 'replicas') === 0;
-  const expected = steps.some(isStopped) ? [] : answered;
-  const pages = found.flatMap(({ entry, addresses }) => pagesOf(entry.object, addresses).map((page) => ({ entry, page })));
-  const verdicts = await inBatches(pages, ({ entry, page }) => judgePage(session, entry, page, expected));
+  const pages = [
+    ...found.flatMap(({ entry, addresses }) => pagesOf(entry.object, addresses).map((page) => ({ entry, page }))),
+    ...(await outlasting(session, () => pagesAt(session, outside.entries, entrance))),
+  ];
+  const verdicts = await inBatches(pages, ({ entry, page }) => {
+    // A site without pods answers with an error, as its files have asked.
+    const workloads = workloadsBehind(entry, objects);
+    const isStopped = workloads.some(({ object }) => fieldAt(object, 'spec', 'replicas') === 0);
+    return judgePage(session, entry, page, isStopped ? undefined : answered);
+  });
 
   const note = entrance.kind === 'compose' ? " (with Compose's default ports)" : '';
   const distinct = (lines: readonly (string | undefined)[]) => [...new Set(lines.filter((line) => line !== undefined))];
@@ -129,40 +127,8 @@ export async function awaitSite(
       found.flatMap(({ addresses }) => addresses).map((address) => `${withResolutionNote(address, entrance)}${note}`),
     ),
     warnings: distinct([...found.flatMap(({ warnings }) => warnings), ...verdicts.map(({ warning }) => warning)]),
-    unchecked: distinct(verdicts.map(({ unchecked }) => unchecked)),
+    unchecked: distinct([...hidden, ...verdicts.map(({ unchecked }) => unchecked)]),
   };
-}
-
-async function judgePage(
-  session: Session,
-  entry: Step,
-  page: SiteAddress,
-  answered: readonly string[] | undefined,
-): Promise<{ readonly warning?: string; readonly unchecked?: string }> {
-  const { clock } = session.client;
-  const startMs = clock.monotonicMs();
-  // A release may turn HTTPS on.
-  const placeOf = (url: string) => url.replace(/^https?:\/\/(\[.*\]|[^:/]+)(:\d+)?/, isEntrance(entry) ? '$1' : '$1$2');
-  const hasAnswered = answered?.some((url) => placeOf(url) === placeOf(page.url)) === true;
-  const waitMs = hasAnswered ? errorWaitMs : newSiteWaitMs;
-  const patienceMs = answered === undefined ? 0 : waitMs;
-
-  for (let inARow = 0; ; await sleep(clock, inARow === 0 ? pollMs : visitIntervalMs, session.signal)) {
-    const answer = await visit(page, session.signal);
-    session.signal.throwIfAborted();
-    if (typeof answer === 'string')
-      return { unchecked: `whether ${page.url} answers, because this machine gets no response from ${page.address} (${answer})` };
-
-    inARow = answer < 500 ? inARow + 1 : 0;
-    if (inARow >= (answered === undefined ? 1 : answersNeeded)) return {};
-    if (inARow > 0 || clock.monotonicMs() - startMs < patienceMs) continue;
-
-    if (!hasAnswered) return { warning: `${page.url} answers with status ${answer}` };
-    throw new NotReadyError(`${page.url} answered before this release, and now gives status ${answer}`, {
-      subject: entry,
-      findings: [],
-    });
-  }
 }
 
 async function awaitEntry(session: Session, entry: Step, entrance: Entrance): Promise<Found> {

@@ -7,13 +7,20 @@ import type { SiteAddress } from './addresses.js';
 const connectTimeoutMs = 1_000;
 const responseTimeoutMs = 10_000;
 
-/** The status of the response, or why there was none. */
-export type Answer = number | string;
+export interface Answer {
+  readonly status?: number | undefined;
+  /** Why there is no status. */
+  readonly failure?: string;
+  /** Whether the connection was accepted, but no response came in time. */
+  readonly hangs?: boolean;
+}
 
 /** Requests a URL as a visitor would, but at the address that the cluster gives, so that DNS and a CDN do not matter. */
 export async function visit({ url, address, innerAddress }: SiteAddress, signal: AbortSignal): Promise<Answer> {
   const answer = await visitAt(new URL(url), address, signal);
-  return typeof answer === 'string' && innerAddress !== undefined ? visitAt(new URL(url), innerAddress, signal) : answer;
+  return answer.status === undefined && !answer.hangs && innerAddress !== undefined
+    ? visitAt(new URL(url), innerAddress, signal)
+    : answer;
 }
 
 function visitAt(url: URL, address: string, signal: AbortSignal): Promise<Answer> {
@@ -31,13 +38,16 @@ function visitAt(url: URL, address: string, signal: AbortSignal): Promise<Answer
 
   return new Promise((resolve) => {
     const request = (url.protocol === 'https:' ? httpsRequest : httpRequest)(url, options, (response) => {
-      resolve(response.statusCode ?? 0);
+      resolve({ status: response.statusCode });
       response.destroy();
     });
     // This takes effect once the socket is connected.
     request.setTimeout(responseTimeoutMs);
-    request.on('timeout', () => request.destroy(new Error('no response in time')));
-    request.on('error', (error) => resolve(errorMessage(error)));
+    request.on('timeout', () => {
+      resolve({ failure: 'timed out', hangs: request.socket?.connecting === false });
+      request.destroy();
+    });
+    request.on('error', (error) => resolve({ failure: errorMessage(error) }));
     request.end();
   });
 }

@@ -21,12 +21,12 @@ before(async () => {
 });
 after(() => cluster?.wipe().finally(() => rmSync(directory, { recursive: true })));
 
-async function play(t: TestContext, seed: number, steps: number): Promise<void> {
+async function play(t: TestContext, seed: number, releases: number): Promise<void> {
   const namespace = `seed-${seed}`;
   const owner = new Owner(await cluster.createNamespace(namespace), namespace, directory, seed);
   try {
     await owner.start();
-    for (let step = 0; step < steps; step++) await owner.step();
+    while (owner.releaseCount < releases) await owner.step();
   } catch (error) {
     t.diagnostic(owner.log.slice(-8).join('\n'));
     throw error;
@@ -34,8 +34,8 @@ async function play(t: TestContext, seed: number, steps: number): Promise<void> 
 }
 
 describe('the site serves exactly the last good release, and no claim is lost', { concurrency: true }, () => {
-  for (const seed of [firstSeed, firstSeed + 1]) test(`in 4 steps of seed ${seed}`, (t) => play(t, seed, 4));
-  // Together, these make 200 steps.
+  for (const seed of [firstSeed, firstSeed + 1]) test(`in 4 releases of seed ${seed}`, (t) => play(t, seed, 4));
+  // Together, these make 200 releases.
   for (let seed = firstSeed + 2; seed < firstSeed + 10; seed++)
-    test(`in 25 steps of seed ${seed}`, requires(releaseRun), (t) => play(t, seed, 25));
+    test(`in 25 releases of seed ${seed}`, requires(releaseRun), (t) => play(t, seed, 25));
 });

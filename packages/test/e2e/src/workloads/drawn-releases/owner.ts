@@ -24,6 +24,8 @@ interface Listed {
 export class Owner {
   /** What was done, for the report of a failure. */
   readonly log: string[] = [];
+  /** How many times it has released files. */
+  releaseCount = 0;
   readonly #cluster: TestCluster;
   readonly #namespace: string;
   readonly #directory: string;
@@ -100,6 +102,7 @@ export class Owner {
   }
 
   #release(shop: Shop, interruptAt?: RegExp): Promise<{ readonly code: number; readonly printed: string }> {
+    this.releaseCount++;
     this.log.push(`files: ${JSON.stringify(shop)}`);
     const items = manifestsOf(shop, `${this.#namespace}.localhost`);
     writeFileSync(join(this.#directory, 'shop.json'), JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
