@@ -337,7 +337,10 @@ describe('a rollback', { concurrency: true }, () => {
     for (const version of ['v1', 'v2']) await ok(app.deploy([web({ version })]));
     const earlierPods = { namespace: app.namespace, labels: { version: 'v1' } };
     cluster().setPodFate(earlierPods, 'unready');
-    assert.match(await app.rollBack(undefined, { timeoutMs: 3_000 }), /^failed.*Put back/s);
+    const first = app.rollBack();
+    await eventually(async () => (await app.image()) === 'app:v1');
+    await app.request('PATCH', 'deployments/web', { spec: { paused: true } });
+    assert.match(await first, /^failed.*Put back: +deployment\/web$/s);
 
     cluster().setPodFate(earlierPods, 'ready');
     await ok(app.rollBack());
@@ -367,6 +370,7 @@ describe('a rollback', { concurrency: true }, () => {
     await ok(app.rollBack('deployment/web', { account }));
     assert.match(await app.deploy([web(stuck)], { account, timeoutMs: 3_000 }), /^failed.*You may not see its pods.*Put back/s);
     assert.equal(await app.image(), 'app:v2');
+    await eventually(async () => (await app.request<Deployment>('GET', 'deployments/web')).status?.replicas === 1);
 
     await ok(app.rollBack());
     assert.deepEqual([await app.image(), await app.records()], ['app:v1', ['1 good', '2 withdrawn found', '3 good rollback 1']]);
