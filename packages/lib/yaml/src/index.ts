@@ -5,6 +5,14 @@ export { parseYaml } from './parse.js';
 export { isStringInYaml12, plainValue } from './scalars.js';
 export { stringifyYaml } from './stringify.js';
 export { parseTrees, type YamlNode } from './tree.js';
-export { type DuplicateKey, isMergeKey, type ReadOptions, scalarValue, type YamlDocument } from './values.js';
+export {
+  type DroppedText,
+  type DuplicateKey,
+  isMergeKey,
+  type ReadOptions,
+  scalarValue,
+  type ValuePath,
+  type YamlDocument,
+} from './values.js';
 export { YamlError } from './yaml-error.js';
 export { decodeText, isDamagedOutsideComments } from './yaml-text.js';

@@ -16,12 +16,28 @@ export interface ReadOptions {
   readonly rejectsTags?: boolean;
   /** Whether a block scalar at the end of a file without a trailing newline gets one, as it does in kubectl. */
   readonly addsFinalBreak?: boolean;
-  /** Is called for an unknown tag, and for an anchor without a value. Each is more likely an unquoted value, such as a password. */
-  readonly onDroppedWord?: (line: number, firstCharacter: '!' | '&') => void;
+  /** If true, each document lists its `dropped` text. */
+  readonly notesDropped?: boolean;
+}
+
+/** The keys and list indexes from a document's root to a value. */
+export type ValuePath = readonly (string | number)[];
+
+/** Text that is not part of any value, although it may be meant as an unquoted one, such as a password. */
+export interface DroppedText {
+  /**
+   * - `tag`: an unknown tag, as in `!word`
+   * - `emptyAnchor`: an anchor without a value, as in `&word`
+   * - `unusedAnchor`: an anchor without an alias before unquoted text, as in `&word more`
+   * - `bareKey`: a key without a colon, as in `{a: one,word}`
+   */
+  readonly cause: 'tag' | 'emptyAnchor' | 'unusedAnchor' | 'bareKey';
+  readonly line: number;
+  readonly path: ValuePath;
 }
 
 export interface DuplicateKey {
-  /** As in Kubernetes: `line 4: key "a" already set in map`. */
+  /** As in Kubernetes: `line 4: key "a" already set in map`. A key without a colon is not quoted, since it may be part of a value. */
   readonly message: string;
   /**
    * Whether one of the duplicate keys came from a merge key. Strict decoding in Kubernetes rejects that
@@ -29,6 +45,7 @@ export interface DuplicateKey {
    */
   readonly isMerged: boolean;
   readonly offset: number;
+  readonly path: ValuePath;
 }
 
 export interface YamlDocument {
@@ -36,11 +53,16 @@ export interface YamlDocument {
   readonly value: unknown;
   /** Keys that were set again. The last value is kept. */
   readonly duplicates: readonly DuplicateKey[];
+  /** Only with `notesDropped`. Text that an alias repeats is listed for each path. */
+  readonly dropped?: readonly DroppedText[];
 }
 
 const standardTag = 'tag:yaml.org,2002:';
 const knownTags = new Set(['str', 'null', 'bool', 'int', 'float', 'binary', 'timestamp'].map((name) => standardTag + name));
 const anchorAfterKey = /[ \t]*:[ \t]+&/y;
+const anchorName = /&([^\s,[\]{}]+)/y;
+const aliasNames = /(?<=\*)[^\s,[\]{}]+/g;
+const colonAfterKey = /\s*:/y;
 
 export function isMergeKey(node: YamlNode): boolean {
   return node.kind === 'scalar' && node.text === '<<' && (node.tag === '?' || node.tag === `${standardTag}merge`);
@@ -81,9 +103,10 @@ type Fields = Record<string, unknown>;
 export class ValueReader {
   readonly #text: string;
   readonly #options: ReadOptions;
-  readonly #path: string[] = [];
-  readonly #notedWords = new Set<ScalarNode>();
+  readonly #path: (string | number)[] = [];
   #duplicates: DuplicateKey[] = [];
+  #dropped: DroppedText[] = [];
+  #aliases: ReadonlySet<string> | undefined;
   #lineOf: ((offset: number) => number) | undefined;
 
   constructor(text: string, options: ReadOptions) {
@@ -94,19 +117,32 @@ export class ValueReader {
   /** @throws YamlError for what JSON cannot hold, such as `.inf` or a null key */
   read(root: YamlNode): YamlDocument {
     this.#duplicates = [];
-    return { value: this.#value(root), duplicates: this.#duplicates };
+    this.#dropped = [];
+    const document = { value: this.#value(root), duplicates: this.#duplicates };
+    return this.#options.notesDropped === true ? { ...document, dropped: this.#dropped } : document;
+  }
+
+  #member(step: string | number, node: YamlNode): unknown {
+    this.#path.push(step);
+    const value = this.#value(node);
+    this.#path.pop();
+    return value;
   }
 
   #value(node: YamlNode): unknown {
-    if (node.kind === 'sequence') return node.items.map((item) => this.#value(item));
+    if (node.kind === 'sequence') return node.items.map((item, index) => this.#member(index, item));
     if (node.kind === 'mapping') return this.#fill({}, node, undefined);
     const value = this.#scalar(node);
-    if (this.#options.onDroppedWord !== undefined) this.#noteDroppedWord(node);
+    if (this.#options.notesDropped === true) this.#noteDroppedWord(node);
     if (typeof value === 'string') return this.#isUnfinishedBlock(node) ? value.replace(/\n$/, '') : value;
     if (value === null) return null;
-    if (node.tag === '?' && this.#options.keepsText?.(this.#path, node.text) === true) return node.text;
+    if (node.tag === '?' && this.#options.keepsText?.(this.#keys(), node.text) === true) return node.text;
     if (typeof value === 'number' && !Number.isFinite(value)) throw this.#error(`JSON cannot hold ${node.text}; quote it`, node);
     return value;
+  }
+
+  #keys(): readonly string[] {
+    return this.#path.filter((step) => typeof step === 'string');
   }
 
   #isUnfinishedBlock({ start, end, text: content }: ScalarNode): boolean {
@@ -138,9 +174,8 @@ export class ValueReader {
         continue;
       }
       const name = this.#name(key);
-      this.#path.push(name);
-      const member = this.#value(value);
-      this.#path.pop();
+      const member = this.#member(name, value);
+      if (this.#options.notesDropped === true && this.#isBare(key, value)) this.#noteDropped('bareKey', key, name);
       const wasMerged = mergedKeys?.delete(name) === true;
       if (Object.hasOwn(target, name)) this.#noteDuplicate(name, key, value, wasMerged || merged !== undefined);
       merged?.add(name);
@@ -176,22 +211,37 @@ export class ValueReader {
 
   #noteDuplicate(name: string, key: YamlNode, value: YamlNode, isMerged: boolean): void {
     const shown = key.kind === 'scalar' && typeof scalarValue(key) === 'string' ? JSON.stringify(name) : name;
-    const message = `line ${this.#line(value)}: key ${shown} already set in map`;
-    this.#duplicates.push({ message, isMerged, offset: key.start });
+    const what = this.#isBare(key, value) ? 'key without a value' : `key ${shown}`;
+    const message = `line ${this.#line(value)}: ${what} already set in map`;
+    this.#duplicates.push({ message, isMerged, offset: key.start, path: [...this.#path, name] });
+  }
+
+  #isBare(key: YamlNode, value: YamlNode): boolean {
+    // The end of an alias is not recorded.
+    if (value.start !== value.end || this.#text[key.start] === '*') return false;
+    return this.#matchAt(colonAfterKey, key.end) === null;
   }
 
   #noteDroppedWord(node: ScalarNode): void {
-    // An alias or a merge reads a node again.
-    if (this.#notedWords.has(node)) return;
-    this.#notedWords.add(node);
-
     const { tag, start, end } = node;
-    const hasUnknownTag = this.#text[start] === '!' && tag !== '?' && !knownTags.has(tag);
-    if (hasUnknownTag) this.#options.onDroppedWord?.(this.#line(node), '!');
+    if (this.#text[start] === '!' && tag !== '?' && !knownTags.has(tag)) this.#noteDropped('tag', node);
 
     // A missing value is located at the end of its key.
-    anchorAfterKey.lastIndex = start;
-    if (start === end && anchorAfterKey.test(this.#text)) this.#options.onDroppedWord?.(this.#line(node), '&');
+    if (start === end && this.#matchAt(anchorAfterKey, start) !== null) this.#noteDropped('emptyAnchor', node);
+
+    const anchor = tag === '?' ? this.#matchAt(anchorName, start)?.[1] : undefined;
+    if (anchor === undefined) return;
+    this.#aliases ??= new Set(this.#text.match(aliasNames));
+    if (!this.#aliases.has(anchor)) this.#noteDropped('unusedAnchor', node);
+  }
+
+  #noteDropped(cause: DroppedText['cause'], node: YamlNode, ...below: ValuePath): void {
+    this.#dropped.push({ cause, line: this.#line(node), path: [...this.#path, ...below] });
+  }
+
+  #matchAt(pattern: RegExp, offset: number): RegExpExecArray | null {
+    pattern.lastIndex = offset;
+    return pattern.exec(this.#text);
   }
 
   #line({ start }: YamlNode): number {

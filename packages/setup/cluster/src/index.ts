@@ -1,7 +1,8 @@
 export { shellQuote } from '@flotilla/base';
 export { applyAddons, applyAddonsWithRetry, createOrReplace, retryLostRaces, upgradedKinds } from './addons/addons.js';
+export type { Warn } from './addons/dropped-values.js';
 export { applyObject, checkAppliedName } from './addons/manifests.js';
-export { ComposeFileError, parseManifests, readManifests } from './addons/read-manifests.js';
+export { isKustomizeVersion, parseManifests, readManifests } from './addons/read-manifests.js';
 export { alertsFile } from './alerts-file.js';
 export { type ApplyOptions, applyTarget } from './apply/apply-target.js';
 export { lastAppliedAnnotation } from './apply/last-applied.js';

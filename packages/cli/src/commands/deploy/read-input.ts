@@ -1,30 +1,59 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
+import { basename, dirname, resolve } from 'node:path';
 import { errorMessage } from '@flotilla/base';
-import { ComposeFileError, type FileSelection, manifestFiles, readManifestFiles } from '@flotilla/cluster';
+import { type FileSelection, type Manifest, manifestFiles, readManifestFiles, type Warn } from '@flotilla/cluster';
 import { type EnvSecret, type Input, parseEnvFile } from '@flotilla/deploy';
 import { ConfigError } from '@flotilla/process';
 import { decodeText, isDamagedOutsideComments } from '@flotilla/yaml';
 import { printWarning } from '../manifest-flags.js';
+import { buildKustomization, kustomizationIn, partsOf } from './kustomization.js';
+import { otherFileKind } from './other-files.js';
+
+type Flags = FileSelection & { readonly secret?: readonly string[] };
 
 /** @throws ConfigError */
-export function readInput(flags: FileSelection & { readonly secret?: readonly string[] }): Omit<Input, 'namespace'> {
+export async function readInput(flags: Flags): Promise<Omit<Input, 'namespace'>> {
   const envSecrets = (flags.secret ?? []).map(readEnvSecret);
 
-  const composeFiles: ComposeFileError[] = [];
-  const manifests = manifestFiles(flags).flatMap((path) => {
-    try {
-      return readManifestFiles({ filename: [path] }, printWarning);
-    } catch (error) {
-      // A project's directory often has both, while its owner moves from one to the other.
-      if (!(error instanceof ComposeFileError) || flags.filename.includes(path)) throw error;
-      composeFiles.push(error);
-      return [];
-    }
-  });
-  if (manifests.length === 0) throw composeFiles[0] ?? new ConfigError(`there are no objects in ${flags.filename.join(', ')}`);
+  const isNamed = (path: string) => flags.filename.includes(path);
+  const isPackages = (path: string) => basename(path) === 'node_modules' && !isNamed(path);
+  const paths = manifestFiles(flags, (directory) => isPackages(directory) || kustomizationIn(directory) !== undefined);
+  const sources = paths.map((path) => ({ path, kustomization: kustomizationAt(path) }));
+  // With -R, a base is found beside the overlay that includes it.
+  const included = new Set(sources.flatMap(({ kustomization }) => (kustomization ? partsOf(kustomization) : [])));
 
-  for (const { path } of composeFiles) printWarning(`skipping ${path}, which is a Docker Compose file`);
+  const manifests: Manifest[] = [];
+  for (const { path, kustomization } of sources) {
+    if (kustomization !== undefined) {
+      if (isNamed(path) || !included.has(resolve(kustomization)))
+        manifests.push(...(await buildKustomization(kustomization, warnOrRefuse)));
+      continue;
+    }
+
+    const other = isNamed(path) ? undefined : otherFileKind(path);
+    if (other === undefined) manifests.push(...readManifestFiles({ filename: [path] }, warnOrRefuse));
+    else printWarning(`skipping ${path}, which ${other}`);
+  }
+
+  if (manifests.length === 0)
+    throw new ConfigError(
+      `there are no Kubernetes objects in ${flags.filename.join(', ')}; "applications/first-application.md" in the manual shows how to write them`,
+    );
   return { manifests, envSecrets };
+}
+
+const warnOrRefuse: Warn = (warning, { isOfSecret }) => {
+  if (isOfSecret) throw new ConfigError(warning);
+  printWarning(warning);
+};
+
+/** The kustomization that a path selects, either as its directory or as its file. */
+function kustomizationAt(path: string): string | undefined {
+  if (path === '-') return undefined;
+  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() === true) return kustomizationIn(path);
+
+  const beside = kustomizationIn(dirname(path));
+  return beside !== undefined && basename(beside) === basename(path) ? beside : undefined;
 }
 
 function readEnvSecret(argument: string): EnvSecret {

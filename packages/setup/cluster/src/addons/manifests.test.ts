@@ -83,6 +83,29 @@ test('reads YAML 1.1 as kubectl does, and warns of a duplicate key', () => {
   assert.deepEqual(warnings, ['f: line 1: key "kind" already set in map; the last value is used']);
 });
 
+test('no message quotes what an unquoted comma has cut from a password', () => {
+  const messagesOf = (kind: string, value: string) => {
+    const messages: string[] = [];
+    const text = `{apiVersion: v1, kind: ${kind}, stringData: {A: ${value}}}`;
+    parseManifests(
+      text,
+      'f',
+      (warning) => messages.push(warning),
+      (error) => messages.push(`Error: ${error.message}`),
+    );
+    return messages.join('\n');
+  };
+
+  for (const kind of ['Secret', 'secret']) {
+    assert.match(messagesOf(kind, 'a,piece,piece'), /key without a value already set/);
+    assert.doesNotMatch(messagesOf(kind, 'a,piece,piece'), /piece|Error/);
+  }
+  // The API would quote this key in its error.
+  assert.match(messagesOf('Secret', 'a,piece$'), /Error: .*invalid key without a value/);
+  assert.doesNotMatch(messagesOf('Secret', 'a,piece$'), /piece/);
+  assert.equal(messagesOf('Secret', '"a,piece,piece", B: , C: null'), '');
+});
+
 test('a manifest keeps its accents as Windows saves it, or is rejected with the cause', (t) => {
   const path = join(mkdtempSync(join(tmpdir(), 'flotilla-manifest-')), 'site.yaml');
   t.after(() => rmSync(join(path, '..'), { recursive: true }));

@@ -3,21 +3,9 @@ import { isRecord, type KubernetesObject } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
 import { decodeYaml, parseManifestDocuments, type YamlDocument } from '@flotilla/yaml';
+import { secretShapeProblem, type Warn, warnOfDroppedValues } from './dropped-values.js';
 import { jsonCommentProblem } from './json-comment.js';
 
-/** A document with services and no kind. */
-export class ComposeFileError extends ConfigError {
-  readonly path: string;
-
-  constructor(path: string) {
-    super(
-      `${path} is a Docker Compose file, not a Kubernetes manifest; see "applications/first-application.md" in the manual for the equivalents`,
-    );
-    this.path = path;
-  }
-}
-
-type Warn = (warning: string) => void;
 /** Receives the error of a document that is not an object with a kind. The other documents are returned, unless it throws. */
 export type OnInvalid = (error: ConfigError) => void;
 
@@ -50,26 +38,27 @@ export function parseManifests(text: string, path: string, warn?: Warn, onInvali
   const comment = jsonCommentProblem(text);
   if (comment !== undefined) throw new ConfigError(`error parsing ${path}: ${comment}`);
 
-  const onDroppedWord = (line: number, first: string) =>
-    warn?.(`${path}: line ${line}: YAML drops a value's first word if it begins with "${first}"; put the value in quotes`);
   let documents: readonly YamlDocument[];
   try {
-    documents = parseManifestDocuments(text, { onDroppedWord });
+    documents = parseManifestDocuments(text, { notesDropped: true });
   } catch (error) {
     throw new ConfigError(`error parsing ${path}: error converting YAML to JSON: ${withoutQuotedValue(errorMessage(error))}`);
   }
-  return documents.flatMap(({ value, duplicates }) => {
-    for (const { message, isMerged } of duplicates) if (!isMerged) warn?.(`${path}: ${message}; the last value is used`);
-    return flatten(value, path, onInvalid);
+  return documents.flatMap((document) => {
+    warnOfDroppedValues(document, (warning, about) => warn?.(`${path}: ${warning}`, about));
+    return flatten(document.value, path, onInvalid);
   });
 }
 
-/** The parser quotes a wrong alias or tag, which may be a password that begins with `*` or `!`. */
+/** The parser quotes text that may be a password, such as a wrong alias or tag, or the unindented line of a private key. */
 function withoutQuotedValue(message: string): string {
   const [, place, reason = ''] = /^(yaml: line \d+): (.*)/.exec(message) ?? [];
   if (reason.startsWith('unidentified alias')) return `${place}: unidentified alias; put a value that begins with "*" in quotes`;
   if (/^(undeclared tag handle|tag name|cannot decode)/.test(reason))
     return `${place}: invalid tag; put a value that begins with "!" in quotes`;
+  if (reason.startsWith('invalid Yaml document separator'))
+    return `${place}: invalid Yaml document separator; move the text after "---" to the next line, or indent a line of a value`;
+  if (reason.startsWith('JSON cannot hold')) return `${place}: JSON cannot hold this number; put the value in quotes`;
   return message;
 }
 
@@ -92,10 +81,30 @@ function flatten(value: unknown, path: string, onInvalid: OnInvalid): Kubernetes
 function errorOf(value: unknown, path: string): ConfigError | undefined {
   const invalid = (what: string) => new ConfigError(`error validating "${path}": error validating data: ${what}`);
   if (!isRecord(value)) return invalid('invalid object to validate');
-  if (value['kind'] === undefined && isRecord(value['services'])) return new ComposeFileError(path);
+  const other = otherFormatProblem(value);
+  if (other !== undefined) return new ConfigError(`${path} ${other}`);
+
+  const shape = secretShapeProblem(value);
+  if (shape !== undefined) return invalid(shape);
 
   const missing = ['apiVersion', 'kind'].filter((name) => typeof value[name] !== 'string' || value[name] === '');
   if (missing.length === 0) return undefined;
   const problems = missing.map((name) => `${name} not set`);
   return invalid(problems.length === 1 ? `${problems[0]}` : `[${problems.join(', ')}]`);
+}
+
+export function isKustomizeVersion(apiVersion: unknown): boolean {
+  return String(apiVersion).startsWith('kustomize.config.k8s.io/');
+}
+
+function otherFormatProblem({ apiVersion, kind, services, name, version }: Record<string, unknown>): string | undefined {
+  if (isKustomizeVersion(apiVersion))
+    return 'is a kustomization, not a Kubernetes manifest; give its directory to "flotilla deploy -f", or pipe the output of "kubectl kustomize" to "-f -"';
+  if (kind !== undefined) return undefined;
+
+  if (isRecord(services))
+    return 'is a Docker Compose file, not a Kubernetes manifest; see "applications/first-application.md" in the manual for the equivalents';
+  if (apiVersion !== undefined && name !== undefined && version !== undefined)
+    return 'describes a Helm chart, and is not a Kubernetes manifest; pipe the output of "helm template" to "-f -"';
+  return undefined;
 }

@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { resourceTypes } from '@flotilla/api';
-import { ComposeFileError } from '../addons/read-manifests.js';
 import { manifestFiles, readManifestFiles } from './manifest-files.js';
 import { targetOf } from './target.js';
 
@@ -32,7 +31,7 @@ test('a directory is read in the order of its names, and a named file needs no e
 
 test('a bad file or document is an error, which a caller can collect to get the other objects', (t) => {
   const root = directoryWith(t, { 'a.yaml': 'services: {web: {}}', 'b.yaml': 'a: [', 'c.yaml': `x: 1\n---\n${map('c')}` });
-  assert.throws(() => readManifestFiles({ filename: [root] }), ComposeFileError);
+  assert.throws(() => readManifestFiles({ filename: [root] }), /a.yaml is a Docker Compose file/);
 
   const errors: Error[] = [];
   const manifests = readManifestFiles({ filename: [root] }, undefined, (error) => errors.push(error));

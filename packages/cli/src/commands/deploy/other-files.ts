@@ -1,0 +1,47 @@
+import { readFileSync } from 'node:fs';
+import { basename } from 'node:path';
+import { isRecord } from '@flotilla/api';
+import { decodeYaml, parseManifestDocuments } from '@flotilla/yaml';
+
+/** Matches the keys that suggest a manifest, also in another case, or with a stray character or without the space after the colon. */
+const manifestKey = /^\W*(?:kind|api[-_ ]?version|spec|stringData)\W*(?::|$)/i;
+/** Matches a JSON string, in its first group, or a comment, which files such as tsconfig.json may have. */
+const stringOrComment = /("(?:[^"\\\n]|\\.)*")|\/\/.*|\/\*[\s\S]*?\*\//g;
+
+/**
+ * Recognizes what a project's directory has beside its manifests, such as package.json.
+ * @returns what the file is, or undefined if it may be a manifest with a mistake
+ */
+export function otherFileKind(path: string): string | undefined {
+  if (basename(path) === 'node_modules') return "holds a program's packages";
+
+  const documents = documentsOf(path);
+  if (documents.length === 0 || !documents.every(isOtherData)) return undefined;
+  const isCompose = documents.some((value) => isRecord(value) && isRecord(value['services']));
+  return isCompose ? 'is a Docker Compose file' : 'has no apiVersion and no kind';
+}
+
+function documentsOf(path: string): readonly unknown[] {
+  try {
+    const text = decodeYaml(readFileSync(path));
+    const withoutComments = path.endsWith('.json') ? text.replace(stringOrComment, '$1') : text;
+    return parseManifestDocuments(withoutComments).map(({ value }) => value);
+  } catch {
+    // The file is then read as a manifest, which reports the error.
+    return [];
+  }
+}
+
+/** Plain text does not count, because it may be an encrypted manifest, or one without spaces after its colons. */
+function isOtherData(document: unknown): boolean {
+  return (isRecord(document) || Array.isArray(document)) && !suggestsManifest(document);
+}
+
+function suggestsManifest(value: unknown): boolean {
+  if (Array.isArray(value)) return value.some(suggestsManifest);
+  if (!isRecord(value)) return false;
+
+  const { metadata, items } = value;
+  const hasName = isRecord(metadata) && metadata['name'] !== undefined;
+  return hasName || Object.keys(value).some((key) => manifestKey.test(key)) || suggestsManifest(items);
+}
