@@ -7,6 +7,8 @@ import { imageCopies } from './image-copies.js';
 
 export const imageReasons: readonly string[] = ['ErrImagePull', 'ImagePullBackOff', 'ErrImageNeverPull', 'InvalidImageName'];
 
+const rateLimit = /toomanyrequests|too many requests|status(?: code)?:? 429\b/i;
+
 const loadAdvice = 'If you built the image yourself, run "docker save IMAGE | flotilla image load -".';
 
 /** `docker.io/library/nginx:latest` and `nginx` are the same image. */
@@ -88,19 +90,33 @@ export function imageProblem(
     flag('--docker-username', 'USER'),
     flag('--docker-password', 'PASSWORD'),
   ];
+  const createSecret = kubectl(namespace, 'create', 'secret', 'docker-registry', absent[0]?.name ?? 'NAME', ...credentials);
+  const evidence = [...common.evidence, ...absent.map((secret) => `The imagePullSecret "${secret.name}" does not exist.`)];
+
+  if (rateLimit.test(error.replaceAll(image, ''))) {
+    const hasLogin = (pod.spec.imagePullSecrets ?? []).length > absent.length;
+    const remedies = 'give the nodes a mirror ("applications/registries.md" in the manual), or wait: the node keeps trying';
+    return finding(pod, {
+      ...common,
+      reason: 'RegistryRateLimit',
+      cause: `Image "${image}" cannot be pulled, because its registry's rate limit is reached: ${detail}`,
+      evidence,
+      fix: hasLogin
+        ? `Check that imagePullSecrets has a login for this registry, ${remedies}.`
+        : `Log in with a pull secret in imagePullSecrets, which usually raises the limit. Or ${remedies}.`,
+      command: hasLogin ? undefined : createSecret,
+    });
+  }
+
   return finding(pod, {
     ...common,
     reason: 'ImagePullFailed',
     cause: `Image "${image}" cannot be pulled: ${detail}`,
-    evidence: [
-      ...common.evidence,
-      ...absent.map((secret) => `The imagePullSecret "${secret.name}" does not exist.`),
-      ...copies.evidence,
-    ],
+    evidence: [...evidence, ...copies.evidence],
     ...(/unauthorized|denied|\b40[13]\b|credentials/i.test(error)
       ? {
           fix: `Check the image name. ${loadAdvice} If the image is private, create a pull secret and list it in imagePullSecrets.`,
-          command: kubectl(namespace, 'create', 'secret', 'docker-registry', absent[0]?.name ?? 'NAME', ...credentials),
+          command: createSecret,
         }
       : { fix: `Check the image name and tag, and that the node can reach the registry. ${loadAdvice}`, command: setImage }),
     // Another tag of a private image is no reason to doubt the name.
