@@ -83,3 +83,5 @@ export const firstStartSeconds = 2 * slowSettlingSeconds;
  * report the recovery.
  */
 export const hungVolumeSeconds = 420;
+/** How long to wait until a node has stored the log of a pod that has just been deleted. */
+export const endedLogWatch = { polls: 10, intervalMs: 300 } as const;

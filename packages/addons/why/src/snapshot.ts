@@ -23,8 +23,9 @@ import {
   podRequestTimeoutMs,
   quorumReadTimeoutMs,
 } from './limits.js';
+import { readEndedLogs } from './logs/read-ended.js';
 import { readLogTail } from './logs/read-tail.js';
-import type { Disk, FileSystem, View } from './view.js';
+import type { ContainerLog, Disk, FileSystem, View } from './view.js';
 
 export interface SnapshotOptions {
   /** List each kind once for all namespaces. */
@@ -124,12 +125,25 @@ export class Snapshot implements View {
       if (this.#podRequests.log++ >= podRequestsMax) return undefined;
       // Ignore a failure to read the log: the finding is still valid, and suggests the command that shows the log.
       const text = await readLogTail(this.#client, pod, { container, previous, sinceTime }).catch(() => undefined);
-      if (text === undefined) return undefined;
-      return this.filterLog(text)
-        .split(/[\r\n]+/)
-        .filter((line) => line.trim() !== '')
-        .slice(-logTailLines[0]);
+      return text === undefined ? undefined : this.#linesOf(text);
     });
+  }
+
+  endedLogs(namespace: string, labelSelector: string, isFresh: boolean): readonly ContainerLog[] | undefined {
+    if (this.hidesOutput) return undefined;
+    return this.#need(`ended logs ${namespace} ${labelSelector}`, async () => {
+      if (this.#podRequests.log++ >= podRequestsMax) return undefined;
+      // Ignore a failure, as for the log of a pod that exists.
+      const logs = await readEndedLogs(this.#client, namespace, labelSelector, isFresh).catch(() => undefined);
+      return logs?.map(({ pod, container, text }) => ({ pod, container, lines: this.#linesOf(text) }));
+    });
+  }
+
+  #linesOf(log: string): readonly string[] {
+    return this.filterLog(log)
+      .split(/[\r\n]+/)
+      .filter((line) => line.trim() !== '')
+      .slice(-logTailLines[0]);
   }
 
   filterLog(text: string): string {

@@ -31,6 +31,11 @@ export interface View {
   ): Persisted<T> | null | undefined;
   /** The last lines of a container's log, without those from before `sinceTime`. */
   log(pod: Persisted<Pod>, container: string, previous: boolean, sinceTime?: string): readonly string[] | undefined;
+  /**
+   * The logs that nodes keep of deleted pods, with the one that ended last at the end.
+   * @param isFresh whether to wait a moment for pods that have only just been deleted
+   */
+  endedLogs?(namespace: string, labelSelector: string, isFresh: boolean): readonly ContainerLog[] | undefined;
   /** Applies the caller's filter to other output of a container, before it is shortened. */
   filterLog?(text: string): string;
   /** Whether the pod accepts TCP connections on the port. */
@@ -43,6 +48,12 @@ export interface View {
   loadedImages?(): readonly string[] | undefined;
   /** The scheduler's device allocator, which is large and so is loaded on demand. */
   deviceDiagnosis?(): Diagnose | undefined;
+}
+
+export interface ContainerLog {
+  readonly pod: string;
+  readonly container: string;
+  readonly lines: readonly string[];
 }
 
 export interface FileSystem {

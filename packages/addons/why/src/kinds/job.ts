@@ -1,5 +1,6 @@
 import { type CronJob, type Job, type Persisted, podIsTerminal, resourceTypes } from '@flotilla/api';
-import { type Analysis, attributeTo, type Finding, finding, isProblem } from '../finding.js';
+import { type Analysis, attributeTo, type Finding, finding } from '../finding.js';
+import { withDeletedPods } from '../pods/deleted-pods.js';
 import { excuseQueue } from '../pods/job-queue.js';
 import { rejectionOf } from '../pods/rejection.js';
 import { patchCommand } from '../text.js';
@@ -57,14 +58,7 @@ export function analyseJob(view: View, job: Persisted<Job>): Analysis {
     ),
   ];
 
-  if (!findings.some(isProblem) && failed !== undefined) {
-    const fix = 'Its pods are gone. Use restartPolicy: Never to keep failed pods and their logs, and run it again.';
-    findings.push(
-      finding(job, { reason: failed.reason ?? 'JobFailed', cause: `Job ${metadata.name} has failed: ${failed.message}`, fix }),
-    );
-  }
-
-  return { summary, findings };
+  return { summary, findings: failed === undefined ? findings : withDeletedPods(view, job, failed, findings) };
 }
 
 export function analyseCronJob(view: View, cronJob: Persisted<CronJob>): Analysis {

@@ -1,7 +1,9 @@
 import type { ContainerStateTerminated, Pod } from '@flotilla/api';
+import type { Finding } from '../finding.js';
 import { lastOutputSeconds } from '../limits.js';
 import { type LastError, lastError } from '../logs/last-error.js';
 import { flag, kubectl } from '../text.js';
+import { serviceVariable } from './service-variable.js';
 import { startFix } from './start-advice.js';
 import type { Cause, Subject } from './subject.js';
 
@@ -13,6 +15,16 @@ export function logEvidence(log: readonly string[] = []): readonly string[] {
   return lastError(log).lastLines.map(asEvidence);
 }
 
+/** Continues a sentence about an exit with what the log says. */
+export function errorText(error: LastError | undefined): string {
+  if (error?.quote === undefined) return '';
+  return `${error.isCause ? ':' : ' after it logged:'} ${error.quote}`;
+}
+
+export function errorEvidence({ isCause, context, lastLines }: LastError): readonly string[] {
+  return (isCause ? context : lastLines).map(asEvidence);
+}
+
 export function exitsWithError(subject: Subject, exit: ContainerStateTerminated, restarts: string | undefined): Cause {
   const { view, pod, container, status, title } = subject;
   const isPrevious = status.state?.running !== undefined;
@@ -22,15 +34,20 @@ export function exitsWithError(subject: Subject, exit: ContainerStateTerminated,
   const log = (wasSilent ? view.log(pod, container.name, isPrevious) : recent) ?? [];
 
   const error = stopSignals[exit.exitCode] === undefined ? errorOf(subject, exit, recent) : undefined;
-  const quote = error?.quote === undefined ? '' : `${error.isCause ? ':' : ' after it logged:'} ${error.quote}`;
-  const lines = error?.isCause === true ? error.context.map(asEvidence) : logEvidence(log);
+  const lines = error?.isCause === true ? errorEvidence(error) : logEvidence(log);
+  const variable = error?.quote === undefined ? undefined : serviceVariable(subject, [error.quote, ...error.context]);
   const previous = isPrevious ? [flag('--previous')] : [];
 
   return {
     reason: 'ContainerFails',
-    cause: `${title} exits with code ${exit.exitCode}${quote}`,
-    evidence: [restarts, wasSilent ? `It logged nothing in its last ${lastOutputSeconds} seconds.` : undefined, ...lines],
-    fix: exitFix(pod, exit, log, error?.isCause === true),
+    cause: `${title} exits with code ${exit.exitCode}${errorText(error)}`,
+    evidence: [
+      variable?.evidence,
+      restarts,
+      wasSilent ? `It logged nothing in its last ${lastOutputSeconds} seconds.` : undefined,
+      ...lines,
+    ],
+    fix: variable?.fix ?? exitFix(pod, exit, log, error?.isCause === true),
     command: kubectl(pod.metadata.namespace, 'logs', pod.metadata.name, flag('-c', container.name), ...previous),
   };
 }
@@ -61,6 +78,10 @@ function exitFix(pod: Pod, { exitCode }: ContainerStateTerminated, log: readonly
   if (fault !== undefined)
     return `That code usually means ${fault}, a crash in native code. Check that the program and its libraries were built for this image and CPU.`;
   return 'The cause is uncertain. Read the whole log.';
+}
+
+export function quotesLog({ evidence }: Finding): boolean {
+  return evidence.some((line) => line.startsWith(asEvidence('')));
 }
 
 function asEvidence(line: string): string {
