@@ -1,12 +1,14 @@
-import { isReady, type Persisted, type ResourceNames, resourceTypes } from '@flotilla/api';
+import { isReady, type Persisted, type Pod, type ResourceNames, resourceTypes } from '@flotilla/api';
 import { unlessAborted } from '@flotilla/base';
 import { diagnose, type Finding } from '@flotilla/why';
-import { isJob, type Named } from '../objects.js';
+import { countAt, isJob, type Named } from '../objects.js';
 import type { Session } from '../session.js';
 import type { Observation } from './observe.js';
+import { listSelected } from './revisions.js';
 
 /** Only this many pods are diagnosed, because the pods of a workload mostly fail for the same cause. */
 const diagnosedPodsMax = 2;
+const nodeDownReasons: readonly string[] = ['NodeUnreachable', 'NodeNotReady'];
 
 interface Circumstances {
   readonly subject: Named;
@@ -56,7 +58,8 @@ export async function problemsOf(
   const unready = pods.filter((pod) => !isReady(pod)).sort((a, b) => restartsOf(b) - restartsOf(a));
   if (unready.length === 0) {
     const findings = await findingsOf(session, named.type, object);
-    return findings.filter((found) => isProblem(found) && found.chain.every(({ kind }) => kind !== 'Pod'));
+    const own = findings.filter((found) => isProblem(found) && found.chain.every(({ kind }) => kind !== 'Pod'));
+    return [...(await awaitedNodes(session, object, findings)), ...own];
   }
 
   const reports = await Promise.all(
@@ -64,4 +67,23 @@ export async function problemsOf(
   );
   const findings = reports.flat().filter(isProblem);
   return findings.filter(({ id }, index) => findings.findIndex((other) => other.id === id) === index);
+}
+
+/**
+ * The nodes that are down and hold up a rollout, because an earlier pod there cannot stop. Many rollouts pass such a pod by, so
+ * its node is blamed only while no other pod is stopping, or waiting for its `minReadySeconds`.
+ */
+async function awaitedNodes(session: Session, workload: Persisted, findings: readonly Finding[]): Promise<readonly Finding[]> {
+  const down = findings.filter(({ reason }) => nodeDownReasons.includes(reason));
+  if (down.length === 0) return [];
+
+  const stuck = down.flatMap(({ affected }) => affected.filter(({ kind }) => kind === 'Pod').map(({ name }) => name));
+  const availableBeforeMs = session.client.clock.wallMs() - countAt(workload, 'spec', 'minReadySeconds') * 1_000;
+  const isChanging = ({ metadata, status }: Persisted<Pod>) => {
+    const ready = status?.conditions?.find((condition) => condition.type === 'Ready' && condition.status === 'True');
+    return metadata.deletionTimestamp !== undefined || Date.parse(ready?.lastTransitionTime ?? '') > availableBeforeMs;
+  };
+
+  const pods = (await listSelected(session, resourceTypes.pods, workload)) ?? [];
+  return pods.some((pod) => !stuck.includes(pod.metadata.name) && isChanging(pod)) ? [] : down;
 }
