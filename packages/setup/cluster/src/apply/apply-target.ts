@@ -5,6 +5,7 @@ import {
   isRecord,
   type KubernetesObject,
   type Persisted,
+  StatusError,
   threeWayPatch,
   withoutNulls,
 } from '@flotilla/api';
@@ -90,11 +91,22 @@ async function applyOnce(client: ApiClient, target: Target, options: ApplyOption
   const managedFields = handedOver(before);
   if (managedFields !== undefined && isRecord(patch['metadata'])) patch['metadata']['managedFields'] = managedFields;
   if (options.keepsReplicas && isRecord(patch['spec'])) delete patch['spec']['replicas'];
-  const after = await resource.patch(name, patch, { ...writeOptions, type: model === undefined ? 'merge' : 'strategic' });
+  const after = await resource
+    .patch(name, patch, { ...writeOptions, type: model === undefined ? 'merge' : 'strategic' })
+    .catch((error: unknown) => {
+      throw type.kind === 'Secret' ? withoutQuotedPatch(error) : error;
+    });
 
   if (after.metadata.deletionTimestamp !== undefined)
     warnings.push(`${object.kind} "${name}" is currently being deleted; apply it again when it is gone`);
   return { before, after, outcome: equalJson(contentOf(before), contentOf(after)) ? 'unchanged' : 'configured', warnings };
+}
+
+/** The API server quotes the whole of a patch that it cannot decode, with the values of a Secret. */
+function withoutQuotedPatch(error: unknown): unknown {
+  if (!(error instanceof StatusError)) return error;
+  const [, reason] = /patch: Invalid value: "(?:[^"\\]|\\.)*": (.*)/s.exec(error.message) ?? [];
+  return reason === undefined ? error : new StatusError(error.code, error.reason, `the Secret is invalid: ${reason}`);
 }
 
 /** Omits the status, which controllers change at any time, and the records of who wrote what. */
