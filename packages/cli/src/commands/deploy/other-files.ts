@@ -16,19 +16,21 @@ export function otherFileKind(path: string): string | undefined {
   if (basename(path) === 'node_modules') return "holds a program's packages";
 
   const documents = documentsOf(path);
-  if (documents.length === 0 || !documents.every(isOtherData)) return undefined;
+  if (documents === undefined || !documents.every(isOtherData)) return undefined;
+  if (documents.length === 0) return 'has no content';
+
   const isCompose = documents.some((value) => isRecord(value) && isRecord(value['services']));
   return isCompose ? 'is a Docker Compose file' : 'has no apiVersion and no kind';
 }
 
-function documentsOf(path: string): readonly unknown[] {
+function documentsOf(path: string): readonly unknown[] | undefined {
   try {
     const text = decodeYaml(readFileSync(path));
     const withoutComments = path.endsWith('.json') ? text.replace(stringOrComment, '$1') : text;
     return parseManifestDocuments(withoutComments).map(({ value }) => value);
   } catch {
     // The file is then read as a manifest, which reports the error.
-    return [];
+    return undefined;
   }
 }
 

@@ -131,6 +131,11 @@ for (const [mistake, text, error] of [
     assert.match(output, error);
   });
 
+test('an empty file, which a failed export leaves, is named', async (t) => {
+  const output = await readProject(t, { 'app.yaml': app, 'db.yaml': '' });
+  assert.equal(output, 'Warning: skipping db.yaml, which has no content\nConfigMap app');
+});
+
 test('a JSON manifest with a comment is not skipped', async (t) => {
   const files = { 'app.yaml': app, 'pod.json': '{\n// a pod\n"kind": "Pod" }' };
   assert.match(await readProject(t, files), /^Error: error parsing pod.json/);
