@@ -59,7 +59,7 @@ export async function problemsOf(
   if (unready.length === 0) {
     const findings = await findingsOf(session, named.type, object);
     const own = findings.filter((found) => isProblem(found) && found.chain.every(({ kind }) => kind !== 'Pod'));
-    return [...(await awaitedNodes(session, object, findings)), ...own];
+    return own.length > 0 ? own : awaitedNodes(session, object, findings);
   }
 
   const reports = await Promise.all(
