@@ -136,7 +136,7 @@ export {
   type VolumeMove,
 } from './conventions/operations.js';
 export { networkPods, proxyIdentity } from './conventions/proxy-identity.js';
-export { releaseImagesAnnotation, releaseRecordLabel } from './conventions/release-records.js';
+export { recordedImages, releaseImagesAnnotation, releaseRecordLabel } from './conventions/release-records.js';
 export { removedSwitches, switchReplacement } from './conventions/removed-switches.js';
 export { rootCaConfigMapName } from './conventions/root-ca.js';
 export { currentCertificateAnnotation, reservedNameReason } from './conventions/serving-request.js';

@@ -1,4 +1,14 @@
-import { type ImageCatalog, isTaggedImage, type LoadedImage, type Pod, workloadImages, workloadTypes } from '@flotilla/api';
+import {
+  type ImageCatalog,
+  isTaggedImage,
+  type LoadedImage,
+  type Pod,
+  recordedImages,
+  releaseRecordLabel,
+  resourceTypes,
+  workloadImages,
+  workloadTypes,
+} from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import {
   type ApiClient,
@@ -69,14 +79,17 @@ async function dropFromCatalog(
   return select(before);
 }
 
-/** The references that workloads name, and the images that their containers run. */
-async function usedImages(client: ApiClient): Promise<ReadonlySet<string>> {
+/** The references that workloads and the records of releases name, and the images that containers run. */
+export async function usedImages(client: ApiClient): Promise<ReadonlySet<string>> {
+  const records = await client.resource(resourceTypes.secrets).list({ labelSelector: releaseRecordLabel, metadataOnly: true });
   const lists = await Promise.all(workloadTypes.map((type) => client.resource(type).list()));
   const running = ({ status }: Pick<Pod, 'status'>) =>
     [status?.containerStatuses, status?.initContainerStatuses, status?.ephemeralContainerStatuses].flatMap((statuses = []) =>
       statuses.map(({ imageID }) => imageID),
     );
-  return new Set(lists.flatMap(({ items }) => items.flatMap((item) => [...workloadImages(item), ...running(item as Pod)])));
+  const ofWorkloads = lists.flatMap(({ items }) => items.flatMap((item) => [...workloadImages(item), ...running(item as Pod)]));
+  // A list of metadata does not name the kind of its items.
+  return new Set([...ofWorkloads, ...records.items.flatMap((record) => recordedImages({ ...record, kind: 'Secret' }))]);
 }
 
 async function removeEverywhere(client: ApiClient, removal: ImageRemoval): Promise<{ exitCode: number; isFound: boolean }> {

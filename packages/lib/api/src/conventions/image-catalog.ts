@@ -38,7 +38,7 @@ export interface LoadedImage {
 export interface ImageCatalog {
   /** Oldest first. */
   readonly images: readonly LoadedImage[];
-  /** The names of the images that no workload names. Any other image counts as used. */
+  /** The names of the images that neither a workload nor a release's record names. Any other image counts as used. */
   readonly unused: readonly string[];
   /** The `host:port` of each ready node's kubelet. */
   readonly peers: readonly string[];

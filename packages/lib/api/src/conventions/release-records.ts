@@ -1,5 +1,15 @@
+import type { KubernetesObject } from '../objects.js';
+import { qualifiedImageName } from './image-catalog.js';
+
 /** On the Secrets in which `flotilla deploy` records releases: the name of the application. */
 export const releaseRecordLabel = 'flotilla.local/release-of';
 
 /** On such a Secret: the images of the release, separated by spaces. They count as used, because a rollback needs them. */
 export const releaseImagesAnnotation = 'flotilla.local/release-images';
+
+/** The qualified images of a release's record, of which the metadata is enough; none for any other object. */
+export function recordedImages({ kind, metadata }: KubernetesObject): readonly string[] {
+  if (kind !== 'Secret' || metadata.labels?.[releaseRecordLabel] === undefined) return [];
+  const names = metadata.annotations?.[releaseImagesAnnotation]?.split(' ') ?? [];
+  return names.filter((name) => name !== '').map(qualifiedImageName);
+}

@@ -12,12 +12,22 @@ export interface InformerOptions {
   readonly initialResourceVersion?: '0' | '';
   /** If true, only each object's type and metadata are cached, without annotations and managed fields. */
   readonly metadataOnly?: boolean;
+  /** With `metadataOnly`: the one annotation that is cached too. */
+  readonly keptAnnotation?: string;
   /** Called when a list or watch fails, before it is retried. A shared informer calls only that of its first user. */
   readonly onError?: (error: unknown) => void;
 }
 
 /** Equal for informers that cache the same objects. It also names their checkpoint files. */
 export function selectionKey({ group, version, plural }: ResourceNames, options: InformerOptions): string {
-  const { namespace, labelSelector, fieldSelector, metadataOnly = false } = options;
-  return JSON.stringify([group, version, plural, namespace, labelSelector, fieldSelector, metadataOnly]);
+  const { namespace, labelSelector, fieldSelector, metadataOnly = false, keptAnnotation } = options;
+  return JSON.stringify([
+    group,
+    version,
+    plural,
+    namespace,
+    labelSelector,
+    fieldSelector,
+    metadataOnly && (keptAnnotation ?? true),
+  ]);
 }

@@ -36,7 +36,8 @@ export async function reflect<T extends KubernetesObject>(
   // Where the next watch starts. If undefined, list first at the resourceVersion `listFrom`.
   let resourceVersion: string | undefined;
   let listFrom: string = options.initialResourceVersion ?? '0';
-  const cached = (object: Persisted<T>) => (options.metadataOnly === true ? reducedToMetadata(resource.type, object) : object);
+  const cached = (object: Persisted<T>) =>
+    options.metadataOnly === true ? reducedToMetadata(resource.type, object, options.keptAnnotation) : object;
   const backoff = new InformerBackoff(clock, random);
 
   while (!signal.aborted) {

@@ -23,7 +23,7 @@ interface Download {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Finds the blobs of the loaded images that workloads name. */
+/** Finds the blobs of the loaded images that workloads or the records of releases name. */
 export async function planImages(
   client: ApiClient,
   nodes: readonly Node[],

@@ -2,7 +2,15 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
-import { imageCatalogData, imageCatalogKey, kinds, type LoadedImage, withLoadedImages } from '@flotilla/api';
+import {
+  imageCatalogData,
+  imageCatalogKey,
+  kinds,
+  type LoadedImage,
+  releaseImagesAnnotation,
+  releaseRecordLabel,
+  withLoadedImages,
+} from '@flotilla/api';
 import { NodeImageStore, readImageCatalog, updateImageCatalog } from '@flotilla/client';
 import { FakeCluster } from '@flotilla/client/testing';
 import { StateDir } from '@flotilla/cluster';
@@ -23,7 +31,7 @@ function pod(namespace: string, ...tags: readonly string[]) {
 }
 
 /** A cluster with one empty node, and a backup in which the image `cut` is incomplete. */
-async function setUp(t: TestContext, loaded: readonly LoadedImage[]) {
+async function setUp(t: TestContext, loaded: readonly LoadedImage[], more: readonly object[] = []) {
   const api = await FakeCluster.start();
   t.after(() => api.stop());
   const client = api.client();
@@ -53,6 +61,7 @@ async function setUp(t: TestContext, loaded: readonly LoadedImage[]) {
     objects: [
       pod('default', 'web', 'moved', 'cut'),
       pod('other', 'foreign'),
+      ...more,
       { kind: 'ConfigMap', metadata: imageCatalogKey, data },
       { kind: 'PersistentVolume', metadata: { name: 'pv' }, spec: { claimRef: { namespace: 'default', name: 'deleted' } } },
     ],
@@ -79,6 +88,15 @@ test("a namespace's restore brings back its own images once, and moves no tag", 
   await restore();
   assert.deepEqual(sent, ['web']);
   assert.deepEqual((await readImageCatalog(client)).images, [image('moved', 'newer'), image('web')]);
+});
+
+test("a namespace's restore brings back the images of its recorded releases", async (t) => {
+  const labels = { [releaseRecordLabel]: 'shop' };
+  const annotations = { [releaseImagesAnnotation]: `${nameOf('1')}@${digestOf('foreign')}` };
+  const record = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'record', namespace: 'default', labels, annotations } };
+  const { sent, restore } = await setUp(t, [], [record]);
+  await restore();
+  assert.deepEqual(sent, ['web', 'moved', 'foreign']);
 });
 
 test("a namespace's restore names the images and volumes that it leaves out", async (t) => {

@@ -7,6 +7,7 @@ import {
   type KubernetesObject,
   type LoadedImage,
   parseImageCatalog,
+  recordedImages,
   withLoadedImages,
   workloadImages,
 } from '@flotilla/api';
@@ -23,7 +24,7 @@ export function isImageCatalog(object: KubernetesObject): object is ConfigMap {
 }
 
 /**
- * The loaded images that a namespace named in a backup. One that it named by digest comes without its tag.
+ * The loaded images that a namespace's workloads and records of releases named in a backup. One that they named by digest comes without its tag.
  * @param directory has the backup's objects
  */
 export async function savedImagesOf(directory: string, namespace: string): Promise<readonly LoadedImage[]> {
@@ -33,7 +34,7 @@ export async function savedImagesOf(directory: string, namespace: string): Promi
     if (isImageCatalog(object)) {
       catalog = parseImageCatalog(object.data);
     } else if (object.metadata.namespace === namespace) {
-      for (const reference of workloadImages(object)) references.add(reference);
+      for (const reference of [...workloadImages(object), ...recordedImages(object)]) references.add(reference);
     }
   }
 

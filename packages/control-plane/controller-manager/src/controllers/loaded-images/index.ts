@@ -7,6 +7,9 @@ import {
   loadedImageNames,
   type Node,
   parseImageCatalog,
+  recordedImages,
+  releaseImagesAnnotation,
+  releaseRecordLabel,
   resourceTypes,
   workloadImages,
   workloadTypes,
@@ -19,7 +22,16 @@ import { unlessNotFound } from '../../shared/not-found.js';
 const name = 'loaded-images-controller';
 const byImage = `${name}/image`;
 
-/** Writes into the image catalog what a kubelet may not read itself: which images no workload names, and where the other kubelets are. */
+const records = { labelSelector: releaseRecordLabel, metadataOnly: true, keptAnnotation: releaseImagesAnnotation };
+
+function imagesOf(object: KubernetesObject): readonly string[] {
+  return [...workloadImages(object), ...recordedImages(object)];
+}
+
+/**
+ * Writes into the image catalog what a kubelet may not read itself: which images neither a workload nor a release's record
+ * names, and where the other kubelets are.
+ */
 export const loadedImagesController: Controller = {
   name,
   start(context) {
@@ -27,15 +39,18 @@ export const loadedImagesController: Controller = {
     const selection = { namespace: imageCatalogKey.namespace, fieldSelector: `metadata.name=${imageCatalogKey.name}` };
     const catalogs = informers.informer(resourceTypes.configMaps, selection);
     const nodes = informers.informer(resourceTypes.nodes);
-    const workloads = workloadTypes.map((type) => informers.informer(type));
+    const users = [
+      ...workloadTypes.map((type) => informers.informer(type)),
+      informers.informer<KubernetesObject>(resourceTypes.secrets, records),
+    ];
     const catalogKeys = () => catalogs.list().map(keyOf);
 
     const reconcile = async (key: string, signal: AbortSignal) => {
       const configMap = catalogs.get(key);
       if (configMap === undefined) return done;
       // Indexed only now, so that a cluster without loaded images does not pay for it.
-      for (const informer of workloads) informer.addIndex(byImage, workloadImages);
-      const isNamed = (image: string) => workloads.some((informer) => informer.byIndex(byImage, image).length > 0);
+      for (const informer of users) informer.addIndex(byImage, imagesOf);
+      const isNamed = (image: string) => users.some((informer) => informer.byIndex(byImage, image).length > 0);
       const catalog = parseImageCatalog(configMap.data);
       const unused = catalog.images.filter((image) => !loadedImageNames(image).some(isNamed)).map((image) => image.name);
       const wanted = { ...catalog, unused, peers: kubeletEndpoints(nodes.list()) };
@@ -44,7 +59,7 @@ export const loadedImagesController: Controller = {
       return done;
     };
 
-    const imagesChanged = changed((object: KubernetesObject) => catalogs.size > 0 && workloadImages(object).join());
+    const imagesChanged = changed((object: KubernetesObject) => catalogs.size > 0 && imagesOf(object).join());
     const builder = newController(name)
       .for(catalogs)
       .watches(
@@ -52,7 +67,7 @@ export const loadedImagesController: Controller = {
         catalogKeys,
         changed((node: Node) => kubeletEndpoints([node]).join()),
       );
-    for (const informer of workloads) builder.watches(informer, catalogKeys, imagesChanged);
+    for (const informer of users) builder.watches(informer, catalogKeys, imagesChanged);
     return builder.complete(reconcile);
   },
 };

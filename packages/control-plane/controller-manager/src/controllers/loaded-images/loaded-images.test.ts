@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { kinds, withLoadedImages } from '@flotilla/api';
+import { kinds, releaseImagesAnnotation, releaseRecordLabel, withLoadedImages } from '@flotilla/api';
 import { readImageCatalog, updateImageCatalog } from '@flotilla/client';
 import { eventually } from '@flotilla/testing';
 import { startControllers } from '../../testing/running-controllers.js';
 import { loadedImagesController } from './index.js';
 
-test('the catalog follows which images workloads name, and which kubelets are ready', async (t) => {
+test('the catalog follows which images workloads and records name, and which kubelets are ready', async (t) => {
   const { cluster, client, stop } = await startControllers([loadedImagesController]);
   t.after(stop);
   const digest = `sha256:${'0'.repeat(64)}`;
@@ -22,6 +22,14 @@ test('the catalog follows which images workloads name, and which kubelets are re
   cluster.storage.create(kinds.cronJobs, 'default', { metadata: { name: 'yearly' }, spec });
   await expect('unused', [other]);
   await client.resource(kinds.cronJobs).delete('yearly', { namespace: 'default' });
+  await expect('unused', [job, other]);
+
+  const annotations = { [releaseImagesAnnotation]: 'postgres:17 other:1' };
+  cluster.storage.create(kinds.secrets, 'default', { metadata: { name: 'no-record', annotations } });
+  const labels = { [releaseRecordLabel]: 'shop' };
+  cluster.storage.create(kinds.secrets, 'default', { metadata: { name: 'record', labels, annotations } });
+  await expect('unused', [job]);
+  await client.resource(kinds.secrets).delete('record', { namespace: 'default' });
   await expect('unused', [job, other]);
 
   const foreign = { spec: { containers: [null, { image: 1 }], volumes: 7 } };
