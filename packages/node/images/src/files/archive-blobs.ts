@@ -9,7 +9,16 @@ import { isZstd } from '../layers/zstd.js';
 import { blobReadBytes } from '../limits.js';
 import { type Descriptor, pairLayers, parseConfiguration } from '../manifest.js';
 import { parseReference } from '../reference.js';
-import { documentReader, inside, namesOf, readContents, type SavedImage } from './read-images.js';
+import {
+  documentReader,
+  inside,
+  layoutPath,
+  namesOf,
+  readContents,
+  readIndex,
+  type SavedImage,
+  savedArchitectures,
+} from './read-images.js';
 
 export interface ArchivedImage {
   /** Qualified references; none if the archive does not name it. */
@@ -42,6 +51,16 @@ export class ArchiveBlobs implements BlobSource {
       images.push({ names, digest: digestOf(manifest), blobs: await listImageBlobs(this, manifest, /* isPartial */ true) });
     }
     return images;
+  }
+
+  /** The entries of index.json, which the archives of Podman and of older versions of Docker lack. */
+  index(): Promise<readonly Descriptor[]> {
+    return readIndex(this.#folder, this.#readDocument);
+  }
+
+  /** The architectures for which the archive has an index's image; none if the digest is not that of an index. */
+  architectures(digest: string): Promise<readonly string[]> {
+    return savedArchitectures(this.#folder, digest, this.#readDocument);
   }
 
   async sizeOf(digest: string): Promise<number | undefined> {
@@ -79,10 +98,6 @@ export class ArchiveBlobs implements BlobSource {
     this.#known.set(config.digest, configuration).set(digestOf(manifest), manifest);
     return manifest;
   }
-}
-
-function layoutPath(digest: string): string {
-  return join('blobs', digest.replace(':', '/'));
 }
 
 function compressionSuffix(head: Buffer): string {

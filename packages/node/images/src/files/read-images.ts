@@ -44,20 +44,46 @@ export async function readImages(folder: string, unpacker: BlobUnpacker): Promis
 
 /** Reads the list of a directory's images. */
 export async function readContents(folder: string, readDocument: ReadDocument): Promise<readonly (SavedImage | Descriptor)[]> {
-  if (existsSync(join(folder, 'manifest.json'))) {
-    const images: unknown = JSON.parse(String(await readDocument('manifest.json')));
-    // The other fields are checked where they are used.
-    if (Array.isArray(images) && images.every((image) => typeof image?.Config === 'string')) return images;
-    throw new ImageError('InvalidArgument', 'manifest.json is not a list of images, as "docker save" writes it');
-  }
-  if (!existsSync(join(folder, 'index.json')))
+  const hasList = existsSync(join(folder, 'manifest.json'));
+  if (!hasList && !existsSync(join(folder, 'index.json')))
     throw new ImageError(
       'InvalidArgument',
       'neither a "docker save" archive nor an OCI layout: it has no manifest.json and no index.json',
     );
-  const list = parseManifest(await readDocument('index.json'));
+
+  const entries = await readIndex(folder, readDocument);
+  if (!hasList) return entries;
+  // Docker's containerd image store lists only one platform of each image in manifest.json.
+  for (const { digest } of entries) if ((await savedArchitectures(folder, digest, readDocument)).length > 1) return entries;
+
+  const images: unknown = JSON.parse(String(await readDocument('manifest.json')));
+  // The other fields are checked where they are used.
+  if (Array.isArray(images) && images.every((image) => typeof image?.Config === 'string')) return images;
+  throw new ImageError('InvalidArgument', 'manifest.json is not a list of images, as "docker save" writes it');
+}
+
+/** The entries of index.json; none if there is no such file. */
+export async function readIndex(folder: string, readDocument: ReadDocument): Promise<readonly Descriptor[]> {
+  if (!existsSync(join(folder, 'index.json'))) return [];
+  const bytes = await readDocument('index.json');
+  // Go encodes an empty list as null.
+  if (/"manifests":\s*null/.test(String(bytes))) return [];
+  const list = parseManifest(bytes);
   if (!('manifests' in list)) throw new ImageError('InvalidArgument', 'index.json is not an OCI image index');
   return list.manifests;
+}
+
+/** The architectures of those manifests of an index that the archive has; none if the digest is not that of an index. */
+export async function savedArchitectures(folder: string, digest: string, readDocument: ReadDocument): Promise<readonly string[]> {
+  const has = (blob: string) => existsSync(join(folder, layoutPath(blob)));
+  if (!has(digest)) return [];
+  const index = parseManifest(await readDocument(layoutPath(digest)));
+  const saved = 'manifests' in index ? index.manifests.filter((manifest) => has(manifest.digest)) : [];
+  return [...new Set(saved.flatMap(({ platform }) => (platform?.os === 'linux' ? platform.architecture : [])))];
+}
+
+export function layoutPath(digest: string): string {
+  return join('blobs', digest.replace(':', '/'));
 }
 
 type ReadDocument = (path: string) => Promise<Buffer>;
@@ -100,16 +126,15 @@ async function readLayout(
   readDocument: ReadDocument,
   unpacker: BlobUnpacker,
 ): Promise<NewImage> {
-  const blobPath = (digest: string) => join('blobs', digest.replace(':', '/'));
   const readBlob = async ({ digest }: Descriptor) => {
-    const bytes = await readDocument(blobPath(digest));
+    const bytes = await readDocument(layoutPath(digest));
     if (digestOf(bytes) !== digest) throw wrongDigest('blob', digestOf(bytes), digest);
     return bytes;
   };
   const readManifest = async (descriptor: Descriptor) => parseManifest(await readBlob(descriptor));
   const { config, layers } = await findManifest(await readManifest(entry), readManifest);
   const configuration = await readBlob(config);
-  const paths = await Promise.all(layers.map(({ digest }) => inside(folder, blobPath(digest))));
+  const paths = await Promise.all(layers.map(({ digest }) => inside(folder, layoutPath(digest))));
   return {
     names: namesOf(entry),
     configuration,
