@@ -62,8 +62,13 @@ test('a --state-dir without a cluster is an error, whatever KUBECONFIG selects',
   for (const directory of ['empty', 'missing'].map((name) => join(home, name))) {
     const { status, stderr } = flotilla(['delete', 'cm', 'a', '--state-dir', directory], { KUBECONFIG: other.kubeconfig });
     assert.equal(status, 1);
-    assert.match(stderr, /no cluster in .*correct or omit --state-dir/);
+    assert.match(stderr, /no cluster in .*correct or omit --state-dir$/m);
   }
+});
+
+test('that error names --local for the image commands that have it', () => {
+  for (const action of ['load', 'remove'])
+    assert.match(flotilla(['image', action, 'app:1', '--state-dir', join(home, 'missing')], {}).stderr, /pass --local$/m);
 });
 
 test('without a flag or a local cluster, KUBECONFIG decides', () => {

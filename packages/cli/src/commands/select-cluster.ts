@@ -85,7 +85,7 @@ async function follow(command: Command, stateDir: string, isChosen: boolean): Pr
   if ([...ofHost, ...creating, 'clusters'].includes(path) || imageDir !== undefined) return {};
 
   const usesApi = local !== true && command.options.some(({ long }) => long === '--kubeconfig');
-  if (isChosen && usesApi) requireCluster(new StateDir(stateDir));
+  if (isChosen && usesApi) requireCluster(new StateDir(stateDir), command);
 
   // Imported lazily, because most runs read no kubeconfig here.
   const load = () => import('../follow-kubeconfig.js');
@@ -102,8 +102,10 @@ async function follow(command: Command, stateDir: string, isChosen: boolean): Pr
 }
 
 /** A mistyped directory must not leave the choice to `KUBECONFIG`, which may name production. */
-function requireCluster(state: StateDir): void {
+function requireCluster(state: StateDir, command: Command): void {
   if (state.load() !== undefined) return;
   const create = `flotilla up --state-dir ${shellQuote(state.root)}`;
-  throw new ConfigError(`no cluster in ${state.root}; create one with "${create}", or correct or omit --state-dir`);
+  const hasLocal = command.parent?.name() === 'image' && command.options.some(({ long }) => long === '--local');
+  const local = hasLocal ? "; to use only that directory's image store, pass --local" : '';
+  throw new ConfigError(`no cluster in ${state.root}; create one with "${create}", or correct or omit --state-dir${local}`);
 }
