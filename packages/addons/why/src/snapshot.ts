@@ -204,7 +204,8 @@ export class Snapshot implements View {
         const { data } = await this.#client.resource(resourceTypes.configMaps).get(name, { namespace });
         return parseImageCatalog(data).images.map((image) => image.name);
       } catch (error) {
-        if (hasReason(error, 'NotFound') || hasReason(error, 'Forbidden')) return undefined;
+        if (hasReason(error, 'NotFound')) return [];
+        if (hasReason(error, 'Forbidden')) return undefined;
         throw error;
       }
     });

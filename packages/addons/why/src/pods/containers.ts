@@ -7,6 +7,7 @@ import { workloadCommand, workloadScope } from '../workloads.js';
 import { deviceProblem } from './devices.js';
 import { exitsWithError, logEvidence } from './exit.js';
 import { imageProblem, imageReasons } from './image.js';
+import { removedDigest } from './image-digest.js';
 import { isRefused, loopbackProbe } from './loopback.js';
 import { startFix } from './start-advice.js';
 import { startSeconds } from './starting.js';
@@ -21,7 +22,8 @@ export function containerProblems(view: View, pod: Persisted<Pod>): readonly Fin
     if (status === undefined) return [];
 
     const waiting = status.state?.waiting;
-    if (waiting !== undefined && imageReasons.includes(waiting.reason ?? '')) return imageProblem(view, pod, container, waiting);
+    if (waiting !== undefined && imageReasons.includes(waiting.reason ?? ''))
+      return removedDigest(view, pod, container, waiting) ?? imageProblem(view, pod, container, waiting);
 
     const isInit = initContainers.includes(container);
     const isSidecar = isInit && container.restartPolicy === 'Always';
