@@ -1,8 +1,8 @@
 import type { KubernetesObject } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 
-/** Where the owner has said that an image comes from, by its reference in the files. */
-export type ImageSources = Readonly<Record<string, 'build' | 'registry'>>;
+/** Where an image comes from, by its reference in the files. An engine's name stands for the build of that engine. */
+export type ImageSources = Readonly<Record<string, 'build' | 'docker' | 'podman' | 'registry'>>;
 
 /** What the application's records say about its images. It is empty for a user who may not read them. */
 export interface ImageHistory {

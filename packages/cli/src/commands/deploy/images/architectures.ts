@@ -26,6 +26,15 @@ function maySchedule(workload: KubernetesObject, node: Node): boolean {
   }
 }
 
+/** The first workload that may be scheduled on a node with another CPU. */
+export function findMisfit(
+  architectures: readonly string[],
+  workloads: readonly KubernetesObject[],
+  nodes: readonly Node[],
+): KubernetesObject | undefined {
+  return workloads.find((workload) => nodes.some((node) => !canRun(node, architectures) && maySchedule(workload, node)));
+}
+
 /**
  * The scheduler ignores an image's architecture, so every node that a workload may use has to match.
  * @throws ConfigError
@@ -36,10 +45,10 @@ export function checkArchitectures(
   workloads: readonly KubernetesObject[],
   nodes: readonly Node[],
 ): void {
-  const unfit = nodes.filter((node) => !canRun(node, architectures));
-  const workload = workloads.find((each) => unfit.some((node) => maySchedule(each, node)));
+  const workload = findMisfit(architectures, workloads, nodes);
   if (workload === undefined) return;
 
+  const unfit = nodes.filter((node) => !canRun(node, architectures));
   const allowed = nodes.filter((node) => maySchedule(workload, node));
   const wrong = allowed.filter((node) => unfit.includes(node));
   const needed = [...new Set(allowed.flatMap((node) => architectureOf(node) ?? []))].sort();

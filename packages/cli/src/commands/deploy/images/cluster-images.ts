@@ -13,7 +13,7 @@ import { type ApiClient, NodeImageStore, readImageCatalog } from '@flotilla/clie
 import type { ArchiveBlobs } from '@flotilla/images';
 import { loadIntoCatalog } from '../../image/load-into-catalog.js';
 import { planUploads } from '../../image/node-uploads.js';
-import { imageReferences, workloadTypeOf } from './workloads.js';
+import { type RunningImage, runningImagesOf, workloadTypeOf } from './workloads.js';
 
 export interface Stores {
   /** The names of the nodes that use each image store. */
@@ -30,7 +30,12 @@ export interface ClusterImages {
   nodes(): Promise<readonly Node[] | undefined>;
   mayLoad(): Promise<boolean>;
   /** The images of the cluster's version of a workload; none if it does not exist. */
-  runningImages(workload: KubernetesObject): Promise<readonly string[]>;
+  runningImages(workload: KubernetesObject): Promise<readonly RunningImage[]>;
+  /**
+   * The digests of what the nodes have started for the namespace's containers that name this reference.
+   * @returns undefined if the user may not list pods
+   */
+  startedDigests(namespace: string | undefined, reference: string): Promise<readonly string[] | undefined>;
   /** @throws ConfigError if a ready node fails */
   stores(nodes: readonly Node[]): Promise<Stores>;
   hasBlobs(stores: Stores['stores'], image: LoadedImage): Promise<boolean>;
@@ -72,7 +77,19 @@ export function clusterImages(client: ApiClient, signal?: AbortSignal): ClusterI
       const type = workloadTypeOf(workload);
       if (type === undefined || name === undefined) return [];
       const running = await unlessHidden(client.resource(type).get(name, { namespace, signal }));
-      return running === undefined ? [] : imageReferences(running);
+      return running === undefined ? [] : runningImagesOf(running);
+    },
+
+    async startedDigests(namespace, reference) {
+      const pods = await unlessHidden(client.resource(resourceTypes.pods).list({ namespace, signal }));
+      return pods?.items.flatMap(({ spec, status }) => {
+        const containers = [...(spec.initContainers ?? []), ...spec.containers].filter(({ image }) => image === reference);
+        const statuses = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
+        const started = statuses.filter(
+          ({ name, imageID }) => imageID && containers.some((container) => container.name === name),
+        );
+        return started.map(({ imageID }) => imageID.replace(/.*@/, ''));
+      });
     },
 
     async stores(nodes) {

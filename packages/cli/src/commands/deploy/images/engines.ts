@@ -13,9 +13,6 @@ export interface Inspection {
   readonly Architecture?: string;
   readonly Config?: unknown;
   readonly RootFS?: unknown;
-  readonly Metadata?: { readonly LastTagTime?: string };
-  /** Only with Docker's containerd image store, from Docker 28. */
-  readonly Descriptor?: { readonly size?: number };
   /** Only with Docker's containerd image store, from Engine API 1.53. */
   readonly Identity?: { readonly Build?: readonly unknown[]; readonly Pull?: readonly { readonly Repository?: string }[] };
   /** Only from Podman, which may also be installed as `docker`. */

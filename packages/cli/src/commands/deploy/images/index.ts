@@ -1,113 +1,147 @@
 import { rmSync } from 'node:fs';
 import type { KubernetesObject } from '@flotilla/api';
-import { unlessAborted } from '@flotilla/base';
-import type { ApiClient } from '@flotilla/client';
-import { parseReference } from '@flotilla/images';
+import { ConfigError, unlessAborted } from '@flotilla/base';
+import type { ImageHistory, ImagePlan, ImageRequest, ImageSources } from '@flotilla/deploy';
 import { withProgress } from '@flotilla/process';
 import { createArchiveDirectory } from '../../image/send-archive.js';
-import { type Choice, type ChoiceContext, chooseImage } from './choose-image.js';
-import { clusterImages } from './cluster-images.js';
-import { findLocalImages } from './engines.js';
-import { exportImage } from './export-image.js';
+import { chooseImage } from './choose-image.js';
+import { type ClusterImages, clusterImages } from './cluster-images.js';
+import { findLocalImages, type LocalImage, type LocalImages } from './engines.js';
+import { type ExportedImage, exportImage } from './export-image.js';
+import type { Choice } from './facts.js';
+import { type Answer, type ImageFlags, parseAnswers } from './flags.js';
+import { isTag } from './names.js';
 import { imageReferences, type Pin, pinImages } from './workloads.js';
 
-export interface ImagePlan {
-  /** Returns a workload with its loaded images named by digest, and any other object as it is. */
-  pin<T extends KubernetesObject>(object: T): T;
-  /** One line for each image that needs attention. */
-  readonly lines: readonly string[];
-  /** What could not be checked, each as "whether ...". */
-  readonly unchecked: readonly string[];
-  /** Sends the new builds to the nodes. Nothing else changes the cluster. */
-  load(signal?: AbortSignal): Promise<void>;
-  /** Deletes the exported images. */
-  dispose(): void;
+export { addImageFlags, type ImageFlags } from './flags.js';
+
+/** Where the planning finds its facts. */
+export interface Surroundings {
+  readonly cluster: ClusterImages;
+  search(references: readonly string[]): Promise<LocalImages>;
+  export(reference: string, image: LocalImage): Promise<ExportedImage>;
 }
 
 /**
- * Decides where each image of a release comes from. It exports a new build to a temporary directory, to learn its digest.
- * @param objects with their namespaces
- * @throws ConfigError if an image cannot be released
+ * Returns the function that decides where each image of a release comes from. That function exports a new build to a temporary
+ * directory, to learn its digest, and throws a ConfigError if an image cannot be released.
+ * @throws ConfigError if a flag is malformed
  */
-export async function planImages(
-  client: ApiClient,
-  objects: readonly KubernetesObject[],
-  signal?: AbortSignal,
-): Promise<ImagePlan> {
-  const folders: string[] = [];
-  const dispose = () => {
-    process.off('exit', dispose);
-    for (const folder of folders.splice(0)) rmSync(folder, { recursive: true, force: true });
-  };
-  const exportToFolder: ChoiceContext['export'] = (reference, image) => {
-    const folder = createArchiveDirectory();
-    folders.push(folder);
-    return withProgress(() => `Exporting ${reference} from ${image.engine}`, exportImage(image, folder, signal));
-  };
+export function imagePlanner(flags: ImageFlags): (request: ImageRequest) => Promise<ImagePlan> {
+  const answers = parseAnswers(flags);
 
-  process.once('exit', dispose);
-  try {
-    return { ...(await chooseImages(client, objects, exportToFolder, signal)), dispose };
-  } catch (error) {
-    dispose();
-    throw error;
-  }
+  return async ({ client, objects, history, signal }) => {
+    const folders: string[] = [];
+    const dispose = () => {
+      process.off('exit', dispose);
+      for (const folder of folders.splice(0)) rmSync(folder, { recursive: true, force: true });
+    };
+    const surroundings: Surroundings = {
+      cluster: clusterImages(client, signal),
+      search: (references) => findLocalImages(references, { signal }),
+      export(reference, image) {
+        const folder = createArchiveDirectory();
+        folders.push(folder);
+        return withProgress(() => `Exporting ${reference} from ${image.engine}`, exportImage(image, folder, signal));
+      },
+    };
+
+    process.once('exit', dispose);
+    try {
+      return { ...(await planImages(objects, history, answers, surroundings)), dispose };
+    } catch (error) {
+      dispose();
+      throw error;
+    }
+  };
 }
 
-async function chooseImages(
-  client: ApiClient,
+/** @throws ConfigError with the problem of every image */
+export async function planImages(
   objects: readonly KubernetesObject[],
-  exportToFolder: ChoiceContext['export'],
-  signal: AbortSignal | undefined,
+  history: ImageHistory,
+  answers: ReadonlyMap<string, Answer>,
+  surroundings: Surroundings,
 ): Promise<Omit<ImagePlan, 'dispose'>> {
-  const choices = new Map<string, Choice>();
+  const { cluster } = surroundings;
   const references = [...new Set(objects.flatMap(imageReferences))].filter(isTag);
-  if (references.length === 0) return planOf(choices, []);
+  const unknown = [...answers.keys()].find((reference) => !references.includes(reference));
+  if (unknown !== undefined) {
+    const known = references.length === 0 ? 'omit the flag' : `they have ${references.join(', ')}`;
+    throw new ConfigError(`--image-from: the files have no image ${unknown} without a digest; ${known}`);
+  }
 
-  const search = findLocalImages(references, { signal });
-  const cluster = clusterImages(client, signal);
-  const [catalog, local] = await withProgress(() => 'Looking up the images', Promise.all([cluster.catalog(), search]));
+  const choices = new Map<string, Choice>();
+  if (references.length === 0) return planOf(choices, history, []);
+  const lookups = Promise.all([cluster.catalog(), surroundings.search(references)]);
+  const [catalog, local] = await withProgress(() => 'Looking up the images', lookups);
 
-  const context = { cluster, catalog, local, nowMs: client.clock.wallMs(), export: exportToFolder };
+  const problems: string[] = [];
   for (const reference of references) {
     const workloads = objects.filter((object) => imageReferences(object).includes(reference));
-    choices.set(reference, await chooseImage(reference, workloads, context));
+    const exports = new Map<LocalImage, ExportedImage>();
+    const exportOnce = async (image: LocalImage) => {
+      const exported = exports.get(image) ?? (await surroundings.export(reference, image));
+      exports.set(image, exported);
+      return exported;
+    };
+    try {
+      const answer = answers.get(reference);
+      choices.set(
+        reference,
+        await chooseImage({ reference, workloads, answer, history, catalog, cluster, local, export: exportOnce }),
+      );
+    } catch (error) {
+      if (!(error instanceof ConfigError)) throw error;
+      problems.push(error.message);
+    }
   }
-  return planOf(choices, local.failures);
+  if (problems.length > 0) throw new ConfigError(['nothing was changed:', ...new Set(problems)].join('\n  '));
+  return planOf(choices, history, local.failures);
 }
 
-function planOf(choices: ReadonlyMap<string, Choice>, engineFailures: readonly string[]): Omit<ImagePlan, 'dispose'> {
-  const pins = new Map<string, Pin>();
-  const lines: string[] = [];
-  for (const [reference, { pin, summary }] of choices) {
-    if (pin !== undefined) pins.set(reference, pin);
-    if (summary !== undefined) lines.push(`${reference}: ${summary}`);
-  }
-
+function planOf(
+  choices: ReadonlyMap<string, Choice>,
+  history: ImageHistory,
+  engineFailures: readonly string[],
+): Omit<ImagePlan, 'dispose'> {
+  const lines = [...choices].flatMap(([reference, { summary }]) => (summary === undefined ? [] : `${reference}: ${summary}`));
   const unchecked = [...choices.values()].flatMap((choice) => choice.unchecked ?? []);
   const unbuilt = [...choices.keys()].filter((reference) => choices.get(reference)?.lacksBuild);
   if (unbuilt.length > 0 && engineFailures.length > 0)
     unchecked.push(`whether this machine has a build of ${unbuilt.join(' or ')} (${engineFailures.join('; ')})`);
 
   return {
-    pin: (object) => pinImages(object, pins),
     lines,
     unchecked,
+    sources: sourcesOf(choices, history),
+    newBuilds: [...choices.keys()].filter((reference) => choices.get(reference)?.load !== undefined),
+    pin: (object) => pinImages(object, pinsFor(object, choices)),
     async load(signal) {
       for (const [reference, { load }] of choices) {
         if (load === undefined) continue;
-        signal?.throwIfAborted();
-        await withProgress(() => `Loading ${reference}`, signal === undefined ? load() : unlessAborted(load(), signal));
+        signal.throwIfAborted();
+        await withProgress(() => `Loading ${reference}`, unlessAborted(load(), signal));
       }
     },
   };
 }
 
-/** False for a digest, and for what is no image name, such as a program of the process:// runtime. */
-function isTag(reference: string): boolean {
-  try {
-    return parseReference(reference).digest === undefined;
-  } catch {
-    return false;
+function pinsFor({ kind, metadata }: KubernetesObject, choices: ReadonlyMap<string, Choice>): ReadonlyMap<string, Pin> {
+  const isSame = (other: KubernetesObject) =>
+    other.kind === kind && other.metadata.name === metadata.name && other.metadata.namespace === metadata.namespace;
+  const pins = new Map<string, Pin>();
+  for (const [reference, { pin, kept = [] }] of choices) {
+    const chosen = [...kept].find(([workload]) => isSame(workload))?.[1] ?? pin;
+    if (chosen !== undefined) pins.set(reference, chosen);
   }
+  return pins;
+}
+
+/** An earlier answer applies while the files or a kept release name its image. */
+function sourcesOf(choices: ReadonlyMap<string, Choice>, { sources, releases }: ImageHistory): ImageSources {
+  const named = new Set([...choices.keys(), ...releases.flatMap(({ images }) => images.map((image) => image.split('@')[0]))]);
+  const earlier = Object.entries(sources).filter(([reference]) => named.has(reference));
+  const current = [...choices].flatMap(([reference, { source }]) => (source === undefined ? [] : [[reference, source] as const]));
+  return Object.fromEntries([...earlier, ...current]);
 }

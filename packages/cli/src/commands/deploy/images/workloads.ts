@@ -1,4 +1,5 @@
-import { type KubernetesObject, type PodSpec, type ResourceType, workloadTypes } from '@flotilla/api';
+import { isRecord, type KubernetesObject, type PodSpec, type ResourceType, readJson, workloadTypes } from '@flotilla/api';
+import { lastAppliedAnnotation } from '@flotilla/cluster';
 import { podSpecOf } from '@flotilla/deploy';
 
 /** How a release names an image. */
@@ -6,6 +7,13 @@ export interface Pin {
   readonly digest: string;
   /** False if no registry has the digest, so that a node must not try to pull it. */
   readonly canBePulled: boolean;
+}
+
+/** An image of a workload in the cluster. */
+export interface RunningImage {
+  /** Without its digest. */
+  readonly reference: string;
+  readonly pin: Pin | undefined;
 }
 
 /** A field that names an image. The manifest is not validated yet, so every field may have any type. */
@@ -45,6 +53,20 @@ function imageFields(object: KubernetesObject): readonly ImageField[] {
 /** The images of a workload, as written. */
 export function imageReferences(object: KubernetesObject): readonly string[] {
   return imageFields(object).map(({ reference }) => reference);
+}
+
+/** The images of a workload that was read from the cluster. Its pins, applied to its manifest, give what was applied last. */
+export function runningImagesOf(live: KubernetesObject): readonly RunningImage[] {
+  // The server has filled in the pull policy that the manifest omitted.
+  const { value } = readJson(live.metadata.annotations?.[lastAppliedAnnotation] ?? '');
+  const applied = isRecord(value) ? imageFields({ ...live, ...value }) : [];
+
+  return imageFields(live).map((field) => {
+    const [reference = '', digest] = field.reference.split('@');
+    const { owner, policyKey } = applied.find((each) => each.reference === field.reference) ?? field;
+    const canBePulled = (owner[policyKey] ?? 'Always') === 'Always';
+    return { reference, pin: digest === undefined ? undefined : { digest, canBePulled } };
+  });
 }
 
 /** Adds the digests to a copy of the object. The tags stay for the reader, and runtimes ignore them. */
