@@ -8,25 +8,26 @@ import { defineCommand } from '../command.js';
 import { terminalQuestions } from '../confirm.js';
 import { addManifestFlags, type ManifestFlags } from '../manifest-flags.js';
 import { applicationNameOf, gitCommitOf } from './describe-files.js';
-import { planImages } from './images/index.js';
+import { addImageFlags, type ImageFlags, imagePlanner } from './images/index.js';
 import { readInput } from './read-input.js';
 
-type Flags = Omit<ManifestFlags, 'filename'> & {
-  readonly filename?: readonly string[];
-  readonly secret?: readonly string[];
-  readonly dryRun?: boolean;
-  readonly timeout: string;
-  readonly app?: string;
-  readonly prune?: boolean;
-  readonly newWorkloads?: boolean;
-  readonly createNamespace?: boolean;
-  readonly keepFailed?: boolean;
-  readonly rollback?: true | readonly string[];
-  readonly secrets?: 'keep' | 'restore';
-  readonly remove?: boolean;
-  readonly withData?: boolean;
-  readonly restart?: readonly string[];
-};
+type Flags = Omit<ManifestFlags, 'filename'> &
+  ImageFlags & {
+    readonly filename?: readonly string[];
+    readonly secret?: readonly string[];
+    readonly dryRun?: boolean;
+    readonly timeout: string;
+    readonly app?: string;
+    readonly prune?: boolean;
+    readonly newWorkloads?: boolean;
+    readonly createNamespace?: boolean;
+    readonly keepFailed?: boolean;
+    readonly rollback?: true | readonly string[];
+    readonly secrets?: 'keep' | 'restore';
+    readonly remove?: boolean;
+    readonly withData?: boolean;
+    readonly restart?: readonly string[];
+  };
 
 const repeated = (value: string, earlier: unknown) => [...(Array.isArray(earlier) ? earlier : []), value];
 
@@ -35,6 +36,7 @@ export const deploy = defineCommand<Flags>({
   description: 'Release an application: check its manifests, load its images, apply them in order, and wait until it serves',
   options(command) {
     addManifestFlags(command, { isOptional: true });
+    addImageFlags(command);
     const ofFiles = ['filename', 'recursive', 'secret', 'prune', 'newWorkloads', 'createNamespace'];
     command
       .option('--app <name>', "the application (default: the directory's name)", checkApplicationName)
@@ -77,7 +79,7 @@ export const deploy = defineCommand<Flags>({
   },
   async run(_, flags) {
     const timeoutMs = parseTimeout(flags.timeout);
-    const work = workOf(flags);
+    const work = await workOf(flags);
 
     const client = await openCluster(flags);
     try {
@@ -101,7 +103,7 @@ export const deploy = defineCommand<Flags>({
   },
 });
 
-function workOf(flags: Flags): (options: SessionOptions) => Promise<boolean> {
+async function workOf(flags: Flags): Promise<(options: SessionOptions) => Promise<boolean>> {
   const { filename, app, rollback, restart: restarted, secrets, withData, keepFailed: keepsFailed } = flags;
   if (secrets !== undefined && rollback === undefined)
     throw new ConfigError('--secrets is for --rollback; to release a .env file, pass --secret NAME=FILE');
@@ -116,7 +118,8 @@ function workOf(flags: Flags): (options: SessionOptions) => Promise<boolean> {
   if (restarted !== undefined) return (options) => restart(options, restarted.join(','));
   if (filename === undefined) throw new ConfigError('name the manifests with -f FILE or -f DIRECTORY');
 
-  const input = readInput({ ...flags, filename });
+  const planImages = imagePlanner(flags);
+  const input = await readInput({ ...flags, filename });
   const name = app ?? applicationNameOf(filename);
   if (name === undefined && flags.prune)
     throw new ConfigError('--prune needs the name of the application; pass --app, or release one directory');
@@ -128,15 +131,8 @@ function workOf(flags: Flags): (options: SessionOptions) => Promise<boolean> {
     createsNamespaces: flags.createNamespace,
     keepsFailed,
   };
-  const commit = gitCommitOf(filename);
-  return async (options) =>
-    release({
-      ...options,
-      ...input,
-      ...choices,
-      commit: await commit,
-      planImages: async (r) => ({ ...(await planImages(r.client, r.objects, r.signal)), sources: {}, newBuilds: [] }),
-    });
+  const commit = await gitCommitOf(filename);
+  return (options) => release({ ...options, ...input, ...choices, commit, planImages });
 }
 
 function parseTimeout(text: string): number {
