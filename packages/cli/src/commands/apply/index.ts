@@ -2,8 +2,10 @@ import { applyTarget, openCluster, readManifestFiles, resourceMapper, targetOf }
 import { ConfigError } from '@flotilla/process';
 import { displayName } from '../../resources.js';
 import { defineCommand } from '../command.js';
+import { clusterImages } from '../deploy/images/cluster-images.js';
 import { Failures } from '../failures.js';
 import { addDryRunFlag, addManifestFlags, type DryRunFlag, type ManifestFlags, printWarning } from '../manifest-flags.js';
+import { digestKeeper } from './keep-digests.js';
 
 export const apply = defineCommand<ManifestFlags & DryRunFlag>({
   name: 'apply',
@@ -21,12 +23,17 @@ export const apply = defineCommand<ManifestFlags & DryRunFlag>({
 
       const resourceOf = resourceMapper(client);
       const selection = { namespace: flags.namespace, defaultNamespace: client.defaultNamespace };
+      const keepDigests = digestKeeper(clusterImages(client), printWarning);
       const dryRun = flags.dryRun === 'server';
       for (const manifest of manifests) {
         const { object, source } = manifest;
         try {
           const target = targetOf(manifest, await resourceOf(object), selection);
-          const { outcome, warnings } = await applyTarget(client, target, { dryRun });
+          const { outcome, warnings } = await applyTarget(
+            client,
+            { ...target, object: await keepDigests(target.object) },
+            { dryRun },
+          );
           for (const warning of warnings) printWarning(warning);
           console.log(`${displayName(target.type)}/${target.name} ${outcome}${dryRun ? ' (server dry run)' : ''}`);
         } catch (error) {
