@@ -16,7 +16,7 @@ import { imageReferences, type Pin, pinImages } from './workloads.js';
 export { addImageFlags, type ImageFlags } from './flags.js';
 
 /** Where the planning finds its facts. */
-export interface Surroundings {
+interface Surroundings {
   readonly cluster: ClusterImages;
   search(references: readonly string[]): Promise<LocalImages>;
   export(reference: string, image: LocalImage): Promise<ExportedImage>;

@@ -12,7 +12,7 @@ export function checkNotReplaced(facts: Facts, engine: string, digest: string): 
   if (reason === undefined) return;
 
   const flags = `${flagFor(reference, 'cluster')} to keep the image that runs, or ${flagFor(reference, 'build')} to go back`;
-  throw new ConfigError(`${engine}'s ${reference} is an older build: ${reason}; build it again, or pass ${flags}`);
+  throw new ConfigError(`${engine}'s ${reference} is an older build: ${reason}; build the current code, or pass ${flags}`);
 }
 
 function replacement(facts: Facts, digest: string): string | undefined {
