@@ -26,6 +26,8 @@ interface EngineOptions {
   /** The engine's program on PATH. */
   readonly dockerd?: string;
   readonly containerdImageStore?: boolean;
+  /** The host of a registry without TLS that stands in for Docker Hub. */
+  readonly mirror?: string;
 }
 
 /** A private Docker engine with its data in a temporary directory. */
@@ -35,6 +37,7 @@ export class DockerEngine {
   readonly #created = fixedPaths.filter((path) => !existsSync(path));
   readonly #cgroupParent: string;
   readonly #dockerd: string;
+  readonly #mirror: string | undefined;
   #daemon: ChildProcess | undefined;
   /** Points the `docker` command to this engine and to the Compose and Buildx plugins on PATH. */
   readonly env = {
@@ -42,10 +45,14 @@ export class DockerEngine {
     DOCKER_CONFIG: join(this.#directory, 'client'),
   };
 
-  constructor({ cgroupParent = ownCpuCgroup(), dockerd = 'dockerd', containerdImageStore = false }: EngineOptions = {}) {
+  constructor({ cgroupParent = ownCpuCgroup(), dockerd = 'dockerd', containerdImageStore = false, mirror }: EngineOptions = {}) {
     this.#cgroupParent = cgroupParent;
     this.#dockerd = dockerd;
-    const config = containerdImageStore ? { features: { 'containerd-snapshotter': true } } : {};
+    this.#mirror = mirror;
+    const config = {
+      ...(containerdImageStore && { features: { 'containerd-snapshotter': true } }),
+      ...(mirror !== undefined && { 'registry-mirrors': [`http://${mirror}`] }),
+    };
     writeFileSync(join(this.#directory, 'daemon.json'), JSON.stringify(config));
     this.usePlugins({ compose: 'docker-compose', buildx: 'docker-buildx' });
     this.#raiseCpuShares();
@@ -97,6 +104,13 @@ export class DockerEngine {
     } catch (error) {
       throw new Error(`dockerd failed to start: ${readFileSync(path('log'), 'utf8').slice(-1_000)}`, { cause: error });
     }
+  }
+
+  /** Turns a local image with the name of an official one into a pull from Docker Hub. It needs the option `mirror`. */
+  async pullFromHub(name: string): Promise<void> {
+    const mirrored = `${this.#mirror}/library/${name}`;
+    const script = `docker tag ${name} ${mirrored}; docker push ${mirrored}; docker rmi ${name} ${mirrored}; docker pull ${name}`;
+    await output('sh', ['-ec', script], { env: this.env, timeoutMs: 240_000 });
   }
 
   /** Stops the engine and deletes its data. */

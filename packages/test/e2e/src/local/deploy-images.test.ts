@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { startRegistry, type TestRegistry } from '@flotilla/images/testing';
 import { fileRequires, findProgram, isolatedNetwork, privileged, program, systemChanges } from '@flotilla/testing';
 import { checkout, TestCluster } from '../harness/cluster.js';
 import { output } from '../harness/command.js';
@@ -11,7 +12,7 @@ import { DockerEngine } from '../harness/docker-engine.js';
 import { busyboxLayer } from '../harness/public-images.js';
 import { namespaceHosts, recentKubectl } from '../harness/requirements.js';
 
-const programs = program('busybox', 'docker', 'docker-buildx', 'dockerd', 'dockerd-trixie');
+const programs = program('busybox', 'docker', 'docker-buildx', 'docker-registry', 'dockerd', 'dockerd-trixie');
 const { after, before, describe, test } = fileRequires(
   systemChanges,
   privileged,
@@ -29,9 +30,11 @@ const engines = [
 
 let cluster: TestCluster;
 let cwd: string;
+let registry: TestRegistry;
 
 before(async () => {
   cluster = await TestCluster.start({ hosts: 'namespaces', nodes: 2, controlPlanes: 1, bare: true });
+  registry = await startRegistry();
   cwd = mkdtempSync(join(tmpdir(), 'flotilla-deploy-'));
   await busyboxLayer(cwd);
   writeFileSync(join(cwd, 'Dockerfile'), 'FROM scratch\nCOPY busybox /\nCOPY version /\nCMD ["/bin/sleep", "900"]\n');
@@ -41,6 +44,7 @@ before(async () => {
 });
 after(async () => {
   await cluster?.wipe();
+  await registry?.stop();
   rmSync(cwd, { recursive: true });
 });
 
@@ -74,13 +78,13 @@ for (const { name, ...options } of engines) {
       sh('kubectl -n kube-system get configmap flotilla-images --ignore-not-found -o jsonpath={.data.images}');
 
     before(async () => {
-      engine = new DockerEngine(options);
+      engine = new DockerEngine({ ...options, mirror: registry.host });
       await engine.start('test');
     });
     after(() => engine?.remove());
 
     test('a dry run loads nothing', async () => {
-      await build('1');
+      await build('1', `--tag ${name}:first`);
       assert.match(await deploy('--dry-run'), /built by docker, to be loaded/);
       assert.doesNotMatch(await catalog(), new RegExp(name));
     });
@@ -98,6 +102,17 @@ for (const { name, ...options } of engines) {
       await build('2');
       assert.match(await deploy(), /Nothing to change/);
       assert.doesNotMatch(await sh('cat calls'), /save/);
+    });
+
+    test('flotilla apply keeps the digest', async () => {
+      assert.match(await sh('flotilla apply -f app.json'), /unchanged/);
+    });
+
+    test('a build that a later release has replaced needs consent', async () => {
+      await sh(`docker tag ${name}:first ${name}`);
+      await assert.rejects(deploy(), /is an older build/);
+      assert.match(await deploy(`--image-from ${name}=cluster`), /Nothing to change/);
+      assert.match(await deploy(`--image-from ${name}=build --dry-run`), /update +deployment/);
     });
 
     test('pruning keeps the image that a rollback needs', async () => {
@@ -130,15 +145,27 @@ for (const { name, ...options } of engines) {
       await assertServes('1');
     });
 
-    test('a local postgres:17 is left to its registry', async () => {
+    test('a build named postgres:17 needs consent, and a pull of that name is left to its registry', async () => {
       await build('4', '', 'postgres:17');
-      assert.doesNotMatch(await deploy('--dry-run', 'postgres:17'), /to be loaded|postgres:17@/);
+      await assert.rejects(deploy('--dry-run', 'postgres:17'), /--image-from postgres:17=build/);
+      await engine.pullFromHub('postgres:17');
+      assert.doesNotMatch(await deploy('--dry-run', 'postgres:17'), /^ +image /m);
     });
 
-    test('a user who may not load images is told so', async () => {
+    test("a build with a registry's name is loaded, and is left to that registry once it is pushed", async () => {
+      const image = `${registry.host}/team/${name}:1`;
+      await build('pushed', '', image);
+      assert.match(await deploy('--dry-run', image), /to be loaded/);
+      await sh(`docker push ${image}`);
+      assert.doesNotMatch(await deploy('--dry-run', image), /^ +image /m);
+    });
+
+    test('a user who may not load images is told so, and without the build changes nothing', async () => {
       await build('5');
       await sh('flotilla user create ci --role edit --namespace default >ci.kubeconfig 2>/dev/null');
       await assert.rejects(deploy('--kubeconfig ci.kubeconfig'), /only an administrator may load images/);
+      await sh(`docker rmi ${name}`);
+      assert.match(await deploy('--kubeconfig ci.kubeconfig'), /Nothing to change/);
     });
 
     if (options.containerdImageStore) {

@@ -6,6 +6,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { shellWords } from '@flotilla/base';
+import { startRegistry, type TestRegistry } from '@flotilla/images/testing';
 import {
   codeIn,
   eventually,
@@ -25,13 +26,14 @@ import { docsBlock, docsBlocks } from '../harness/readme.js';
 import { namespaceHosts, recentKubectl } from '../harness/requirements.js';
 import { whyIsRight } from '../harness/why-rule.js';
 
-const programs = program('busybox', 'curl', 'docker', 'docker-buildx', 'dockerd', 'openssl');
+const programs = program('busybox', 'curl', 'docker', 'docker-buildx', 'docker-registry', 'dockerd', 'openssl');
 const postgres = feature('PostgreSQL', () => existsSync('/usr/lib/postgresql'));
 const requirements = [systemChanges, privileged, isolatedNetwork, namespaceHosts, recentKubectl, programs, postgres];
 const { after, before, describe, test } = fileRequires(...requirements);
 
 let cwd: string;
 let engine: DockerEngine;
+let hub: TestRegistry;
 
 function sh(script: string): Promise<string> {
   const env = { ...engine.env, FLOTILLA_STATE_DIR: `${cwd}/state`, PATH: `${cwd}/scripts:${process.env['PATH']}` };
@@ -55,17 +57,19 @@ async function substitutePublicImages(): Promise<void> {
     for name in postgres:17 busybox:1.37 busybox:1.37-musl; do docker import --change "ENV PATH=$path" layer.tar $name; done
     docker import --change ${shellWords(`CMD ${JSON.stringify(['/bin/sh', '-c', nginx])}`)} layer.tar nginx:1.29
     flotilla image load nginx:1.29`);
+  await engine.pullFromHub('postgres:17');
 }
 
-before(() => {
-  engine = new DockerEngine();
+before(async () => {
+  hub = await startRegistry();
+  engine = new DockerEngine({ mirror: hub.host });
   cwd = mkdtempSync(join(tmpdir(), 'flotilla-tutorial-'));
   mkdirSync(join(cwd, 'scripts'));
   for (const script of ['scripts/up', 'scripts/down', 'scripts/flotilla'])
     writeFileSync(join(cwd, script), `#!/bin/sh\nexec "${join(checkout, script)}" "$@"\n`, { mode: 0o755 });
 });
 after(() => sh('flotilla down --wipe --force').finally(() => rmSync(cwd, { recursive: true })));
-after(() => engine.remove());
+after(() => engine.remove().finally(() => hub.stop()));
 
 test("the README's first commands start a cluster, and print a link to the dashboard", async () => {
   const script = docsBlock('README.md', './scripts/up').replace(/^\.\/scripts\/test .*/m, '');
