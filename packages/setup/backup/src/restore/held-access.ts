@@ -13,7 +13,7 @@ import { isJoinToken, isUser } from './access.js';
 export const alertSettingsKey = `secrets/${alertNames.namespace}/${alertNames.settings}`;
 
 /** A used link or a signed-out session of the dashboard must not come back. */
-export function isSignIn(key: string): boolean {
+function isSignIn(key: string): boolean {
   return key.startsWith(`secrets/${signInNamespace}/`);
 }
 

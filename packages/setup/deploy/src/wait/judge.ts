@@ -31,6 +31,9 @@ const patienceMs: Readonly<Record<string, number>> = {
   // The pods that are replaced free their resources within the default grace period.
   Unschedulable: 40_000,
   QuotaExceeded: 40_000,
+  // A node may only be rebooting.
+  NodeNotReady: 60_000,
+  NodeUnreachable: 60_000,
   // These are slow, but not known to be wrong.
   SlowImagePull: Number.POSITIVE_INFINITY,
   InitContainerRuns: Number.POSITIVE_INFINITY,

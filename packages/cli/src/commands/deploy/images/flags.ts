@@ -14,7 +14,7 @@ export function addImageFlags(command: Command): void {
   command.addOption(
     new Option('--image-from <image=source>', description)
       .argParser((value, earlier: readonly string[] = []) => [...earlier, value])
-      .conflicts(['rollback', 'restart']),
+      .conflicts(['rollback', 'restart', 'remove']),
   );
 }
 
