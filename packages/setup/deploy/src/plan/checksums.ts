@@ -42,7 +42,7 @@ function checksumOf(object: KubernetesObject): string | undefined {
   return createHmac('sha256', key).update(data).digest('hex').slice(0, 16);
 }
 
-export function parseChecksums(text: string | undefined): ReadonlyMap<string, string> {
+function parseChecksums(text: string | undefined): ReadonlyMap<string, string> {
   return new Map([...(text ?? '').matchAll(/([^,=]+)=([^,]+)/g)].map(([, name = '', checksum = '']) => [name, checksum]));
 }
 

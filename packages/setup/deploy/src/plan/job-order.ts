@@ -9,7 +9,7 @@ import { annotationOf, imagesOf, isEntrance, isJob, isWorkload, kindOf, nameIn, 
 import { writableClaimsOf } from './claims.js';
 import { changesObject, type Step } from './step.js';
 
-export const runAnnotation = 'flotilla.local/run';
+const runAnnotation = 'flotilla.local/run';
 const helmHook = 'helm.sh/hook';
 const argoHook = 'argocd.argoproj.io/hook';
 const weightAnnotations = ['helm.sh/hook-weight', 'argocd.argoproj.io/sync-wave'];
