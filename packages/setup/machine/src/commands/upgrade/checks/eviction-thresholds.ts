@@ -1,4 +1,5 @@
-import { isReady, type Node, resourceTypes } from '@flotilla/api';
+import { isReady, type Node, resourceTypes, settingsReportOf } from '@flotilla/api';
+import { errorMessage } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { flotillaVersionIn, isOlderVersion } from '@flotilla/process';
 import { crossedThreshold, type NodeStats } from '../../../settings/checks/room.js';
@@ -13,6 +14,8 @@ const defaults = {
   'imagefs.inodesFree': '5%',
 };
 
+const kubeletTimeoutMs = 15_000;
+
 interface Configuration {
   readonly kubeletconfig: { readonly evictionHard?: object; readonly mergeDefaultEvictionSettings?: boolean };
 }
@@ -24,19 +27,37 @@ export const evictionThresholdsCheck: UpgradeCheck = {
   async find({ admin }) {
     if (admin === undefined) return [];
     const { items } = await admin.resource(resourceTypes.nodes).list();
-    const affected = items.filter((node) => isReady(node) && dropsDefaults(node));
-    return (await Promise.all(affected.map((node) => findingsOf(admin, node)))).flat();
+    const findings = items
+      .filter((node) => isReady(node) && mayDropDefaults(node))
+      .map((node) =>
+        findingsOf(admin, node).catch((error: unknown) => ({
+          object: `Node ${node.metadata.name}`,
+          cause: `could not check whether it would evict its pods: ${errorMessage(error)}; make its kubelet reachable`,
+        })),
+      );
+    return (await Promise.all(findings)).flat();
   },
 };
 
-function dropsDefaults({ status }: Node): boolean {
-  const version = flotillaVersionIn(status?.nodeInfo?.kubeletVersion ?? '');
-  return version !== undefined && isOlderVersion(version, '0.10');
+/** The node's settings decide this, because `/configz` does not show whether a value was set or is the default. */
+function mayDropDefaults(node: Node): boolean {
+  const version = flotillaVersionIn(node.status?.nodeInfo?.kubeletVersion ?? '');
+  if (version === undefined || !isOlderVersion(version, '0.10')) return false;
+
+  const values = settingsReportOf(node)?.values;
+  if (values === undefined) return true;
+  if ('kubelet.mergeDefaultEvictionSettings' in values) return false;
+  return Object.keys(values).some((key) => /^(kubelet\.evictionHard|kubeletArgs\.(eviction-hard|config))\b/.test(key));
 }
 
 async function findingsOf(client: ApiClient, node: Node): Promise<readonly UpgradeFinding[]> {
   const { name } = node.metadata;
-  const fromKubelet = <T>(path: string) => client.request<T>({ method: 'GET', path: `/api/v1/nodes/${name}/proxy/${path}` });
+  const fromKubelet = <T>(path: string) =>
+    client.request<T>({
+      method: 'GET',
+      path: `/api/v1/nodes/${name}/proxy/${path}`,
+      signal: AbortSignal.timeout(kubeletTimeoutMs),
+    });
 
   const { node: stats = {} } = await fromKubelet<{ readonly node?: NodeStats }>('stats/summary');
   const crossed = Object.entries(defaults).flatMap(([signal, amount]) => {
