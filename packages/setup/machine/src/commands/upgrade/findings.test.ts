@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { runChecks } from '../../preflight/preflight.js';
+import { ApiClient } from '@flotilla/client';
+import { applyObject, type SavedCluster } from '@flotilla/cluster';
+import { failedChecks, runChecks } from '../../preflight/preflight.js';
+import { runningMachine } from '../../testing/running-machine.js';
+import { upgradeChecks } from './checks/all-checks.js';
 import type { UpgradeCheck, UpgradeSite } from './checks/check.js';
-import { findingsOf } from './findings.js';
+import { findingsOf, upgradeFindings } from './findings.js';
 
 const finding = { object: 'Ingress shop/web', cause: 'it would stop', fix: 'kubectl annotate' };
 
@@ -24,4 +28,20 @@ test('an informational finding is only printed', async () => {
 
 test('a check that could not look does not pass', async () => {
   await assert.rejects(run({ isBlocking: true, find: () => Promise.reject(new Error('timeout')) }), /could not check: timeout/);
+});
+
+test('a control plane is refused only while its API is unreachable', async (t) => {
+  const { state, client } = await runningMachine(t);
+  await applyObject(client, { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'kube-system' } });
+  // The other checks would inspect the machine that runs this test.
+  for (const check of upgradeChecks) t.mock.method(check, 'find', async () => []);
+  const saved = { ...state.load(), version: '0.9.0' } as SavedCluster;
+  const failed = async () => failedChecks(await upgradeFindings(state, saved, assert.fail));
+  assert.deepEqual(await failed(), []);
+
+  t.mock.method(ApiClient.prototype, 'request', () => Promise.reject(new Error('connection refused')));
+  const [refusal] = await failed();
+  assert.equal(refusal?.name, 'ClusterAPI');
+  assert.ok(!refusal.warning);
+  assert.match(refusal.problem, /connection refused/);
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, createServer as createTcpServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -197,6 +197,55 @@ test("a webhook's certificate blocks only if its name is just the common name", 
   assert.match(await found(), /^ValidatingWebhookConfiguration hook: .*common name.*subjectAltName=DNS:hook\.a\.svc.*caBundle/s);
   await serve('-addext', 'subjectAltName=DNS:hook.a.svc');
   assert.equal(await found(), '');
+});
+
+test('a webhook that only a direct connection reaches blocks until its fix has run', async (t) => {
+  const { put, found, root } = setUp(t);
+  // Unlike a loopback address, this address of the test's own server is not exempt from the proxy.
+  const url = `https://0.0.0.0:${await serveWebhook(t, root)}`;
+  put('ValidatingWebhookConfiguration', 'hook', { webhooks: [{ clientConfig: { url } }] });
+  assert.equal(await found(), '');
+
+  const proxy = createTcpServer((socket) => socket.destroy());
+  await once(proxy.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => proxy.close());
+  const file = join(root, 'proxy.env');
+  writeFileSync(file, `HTTPS_PROXY=http://127.0.0.1:${(proxy.address() as AddressInfo).port}\nno_proxy=corp.test`);
+  const [cause = '', fix = ''] = (await found()).split('Fix: ');
+  assert.match(cause, /^ValidatingWebhookConfiguration hook: .*through the proxy/);
+
+  execFileSync('sh', ['-c', fix]);
+  assert.equal(await found(), '');
+  assert.match(readFileSync(file, 'utf8'), /^NO_PROXY="corp\.test,0\.0\.0\.0"$/m);
+});
+
+test("a StatefulSet is reported only if its claims' selector concerns local volumes", async (t) => {
+  const { put, found } = setUp(t, 'ignored-volume-settings');
+  const annotations = { 'storageclass.kubernetes.io/is-default-class': 'true' };
+  put('StorageClass', 'standard', { provisioner: 'flotilla.local/folder' }, { annotations });
+  put('StorageClass', 'cloud', { provisioner: 'csi' });
+  const reportOn = (spec: object) => {
+    put('StatefulSet', 'a/db', { spec: { volumeClaimTemplates: [{ spec }] } });
+    return found(false);
+  };
+
+  const selector = { matchLabels: { disk: 'fast' } };
+  assert.match(await reportOn({ selector }), /^StatefulSet a\/db: .*delete statefulset db --cascade=orphan$/s);
+  assert.match(await reportOn({ storageClassName: 'standard', volumeAttributesClassName: 'gold' }), /^StatefulSet a\/db: /);
+  assert.equal(await reportOn({ selector, storageClassName: 'cloud' }), '');
+  assert.equal(await reportOn({}), '');
+});
+
+test("a certificate for another namespace's host is reported until it is accepted, and does not block", async (t) => {
+  const { ingress, report, found } = setUp(t, 'unowned-hostnames');
+  const blog = ingress('blog/web');
+  const problem = 'the certificate of namespace "shop" takes precedence for host "shop.test": remove this one';
+  report(blog, 'Rejected', `${problem} (not enforced while the cluster keeps legacy.flotilla.local/unowned-hostnames)`);
+  assert.equal(await found(false), `Ingress blog/web: ${problem}\n\t  Fix: kubectl -n blog edit ingress web`);
+  assert.equal(await found(), '');
+
+  report(blog, 'Accepted', 'it is served');
+  assert.equal(await found(false), '');
 });
 
 test('a proxy for HTTP alone blocks until its fix has run', async (t) => {
