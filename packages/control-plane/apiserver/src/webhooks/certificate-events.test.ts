@@ -6,7 +6,7 @@ import { ManualClock, silentLogger } from '@flotilla/base';
 import type { Registry } from '../requests/registry.js';
 import { CertificateEvents } from './certificate-events.js';
 
-test('a rejected certificate is reported once a minute, until a call succeeds', async (t) => {
+test('a rejected certificate is reported once a minute, until a call succeeds, also if calls then fail and succeed in turn', async (t) => {
   const writes: string[] = [];
   const registry = {
     delete: async () => writes.push('delete'),
@@ -19,6 +19,8 @@ test('a rejected certificate is reported once a minute, until a call succeeds', 
   events.called(target, new Error('connection refused'));
   for (let call = 0; call < 3; call++) events.called(target, new Error('Post "https://…": x509: expired'));
   for (let call = 0; call < 2; call++) events.called(target);
+  events.called(target, new Error('x509: expired'));
+  events.called(target);
   await setImmediate();
   assert.deepEqual(writes, ['delete', 'hook.a.svc x509: expired', 'delete']);
 });

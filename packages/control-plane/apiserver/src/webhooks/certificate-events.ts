@@ -20,8 +20,12 @@ interface Deps {
 /** Keeps an Event for each webhook host whose certificate is rejected, because no object shows that to `flotilla why`. */
 export class CertificateEvents {
   readonly #deps: Deps;
-  /** When each failing host was last reported. That also ends the recursion if the webhook matches Events. */
+  /**
+   * When each host was last reported. That also ends the recursion if the webhook matches Events. A success keeps the entry,
+   * because calls alternate between failure and success if only some of a host's servers or CA bundles are wrong.
+   */
   readonly #reportedMs = new Map<string, number>();
+  readonly #hostsWithEvent = new Set<string>();
   #writes = Promise.resolve();
 
   constructor(deps: Deps) {
@@ -30,11 +34,11 @@ export class CertificateEvents {
 
   /** @param error undefined if the call has succeeded */
   called(target: WebhookTarget, error?: unknown): void {
-    if (error === undefined && this.#reportedMs.size === 0) return;
+    if (error === undefined && this.#hostsWithEvent.size === 0) return;
 
     const host = webhookHost(target);
     if (error === undefined) {
-      if (this.#reportedMs.delete(host)) this.#replace(host, undefined);
+      if (this.#hostsWithEvent.delete(host)) this.#replace(host, undefined);
       return;
     }
 
@@ -42,6 +46,7 @@ export class CertificateEvents {
     const nowMs = this.#deps.clock.monotonicMs();
     if (problem === undefined || nowMs < (this.#reportedMs.get(host) ?? -Infinity) + repeatMs) return;
     this.#reportedMs.set(host, nowMs);
+    this.#hostsWithEvent.add(host);
     this.#replace(host, problem.slice(0, 512));
   }
 
