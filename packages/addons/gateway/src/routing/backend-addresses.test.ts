@@ -52,6 +52,17 @@ test('a name is checked after it is resolved, for both versions of HTTP', async 
   for (const path of ['/1', '/2']) assert.match(await get(path), /resolves to a loopback/);
 });
 
+test('a name is reported if it resolves only to addresses that the gateway does not connect to', async () => {
+  const problemOf = (...found: readonly string[]) =>
+    new BackendAddresses({
+      isolation: { appliesTo: () => true, ready: async () => {}, addressProblem: () => undefined },
+      resolve: async () => found.map((address) => ({ address, family: 4 })),
+    }).problemOf({ host: 'app.test', port: 80 }, 'default');
+  assert.match((await problemOf('127.0.1.1')) ?? '', /resolves to a loopback/);
+  assert.equal(await problemOf('127.0.1.1', '192.0.2.7'), undefined);
+  assert.equal(await problemOf(), undefined);
+});
+
 test('a name inside the cluster resolves only for an exempt namespace, whose connections no other namespace reuses', async () => {
   const addresses = new BackendAddresses({
     isolation: { appliesTo: (namespace) => namespace !== 'exempt', ready: async () => {}, addressProblem: () => 'a node' },

@@ -10,6 +10,7 @@ import type { BackendIsolation } from './backend-isolation.js';
 const loopback = new SourceRanges('127.0.0.0/8, 0.0.0.0/8, ::1, ::');
 /** Link-local addresses, where clouds serve a machine's credentials, and the metadata services that are outside those ranges. */
 const linkLocal = new SourceRanges('169.254.0.0/16, fe80::/10, fd00:ec2::254, 100.100.100.200');
+const onlyLocal = 'resolves to a loopback or link-local address, which the gateway does not connect to';
 
 type Resolve = (name: string, options: LookupOptions & { all: true }) => Promise<LookupAddress[]>;
 
@@ -57,7 +58,10 @@ export class BackendAddresses {
     const { isolation, resolve } = this.#deps;
     // A name that does not resolve is reported to each client.
     const found = isIP(host) === 0 ? await resolve(host, { all: true }).catch(() => []) : [{ address: host }];
-    if (found.length > 0) await isolation.ready();
+    if (found.length === 0) return undefined;
+    if (isIP(host) === 0 && found.every(isLocal)) return onlyLocal;
+
+    await isolation.ready();
     return found.map(({ address }) => isolation.addressProblem(address, port, namespace)).find(Boolean);
   }
 
@@ -83,8 +87,8 @@ export class BackendAddresses {
       throw new UnusableName(`the backend's hostname ${reason}`);
     };
     const found = await resolve(name, { ...options, all: true }).catch(() => fail("does not resolve on the gateway's host"));
-    const remote = found.filter(({ address }) => !loopback.includes(address) && !linkLocal.includes(address));
-    if (remote.length === 0) fail('resolves to a loopback or link-local address, which the gateway does not connect to');
+    const remote = found.filter((each) => !isLocal(each));
+    if (remote.length === 0) fail(onlyLocal);
     const isIsolated = isolation.appliesTo(namespace);
     if (isIsolated) await isolation.ready();
     const [first, ...others] = remote.filter(({ address }) => !isIsolated || !isolation.addressProblem(address, port, namespace));
@@ -92,4 +96,8 @@ export class BackendAddresses {
       ? fail('resolves to an address inside the cluster; see the events of its Ingress or route')
       : [first, ...others];
   }
+}
+
+function isLocal({ address }: { readonly address: string }): boolean {
+  return loopback.includes(address) || linkLocal.includes(address);
 }

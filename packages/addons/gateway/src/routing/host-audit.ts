@@ -2,7 +2,7 @@ import type { Backend, NamedHost } from '../forward/backend.js';
 import type { BackendAddresses } from './backend-addresses.js';
 
 /**
- * Finds out, for reports, which backends name a host inside the cluster. Names are resolved one at a time in the background, so
+ * Finds out, for reports, which backends name a host that they must not use. Names are resolved one at a time in the background, so
  * that a slow one delays neither requests nor the status of other objects.
  */
 export class HostAudit {
