@@ -90,6 +90,14 @@ export {
   workloadTypes,
 } from './conventions/image-catalog.js';
 export {
+  type AnyRole,
+  matchesOnNamespaceObject,
+  missingDriverRule,
+  missingSessionRules,
+  openedFamily,
+  usedRoles,
+} from './conventions/lost-effects.js';
+export {
   avoidanceReport,
   foundNoRoom,
   fullNodesAnnotation,

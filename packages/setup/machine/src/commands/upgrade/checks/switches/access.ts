@@ -1,15 +1,15 @@
 import {
+  type AnyRole,
   addressOwnerTypes,
-  type ClusterRole,
   type ListObjects,
+  missingDriverRule,
+  missingSessionRules,
   objectsReferringOutside,
-  type Persisted,
   type PodParts,
-  type PolicyRule,
   podSecurityViolations,
-  type Role,
   referringTypes,
   resourceTypes,
+  usedRoles,
 } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import type { UpgradeFinding } from '../check.js';
@@ -18,21 +18,11 @@ import { kubectlOn, listAll, nameOf, patchCommand, switchCheck } from './switch-
 const gateways = { group: 'gateway.networking.k8s.io', version: 'v1', plural: 'gateways', kind: 'Gateway', namespaced: true };
 
 export const sessionRolesCheck = switchCheck({ name: 'SessionRoles', isBlocking: true }, ['exec-with-get'], async ({ admin }) =>
-  (await usedRoles(admin)).flatMap((role) => {
-    // A role that may only read `*` was never meant to run commands, and loses that.
-    const resources = ['pods/exec', 'pods/attach', 'pods/portforward'].filter(
-      (resource) => rulesNaming(role, resource, ['get']).length > 0 && !allows(role, resource, 'create'),
-    );
-    if (resources.length === 0) return [];
+  (await listUsedRoles(admin)).flatMap((role) => {
+    const rules = missingSessionRules(role);
+    if (rules.length === 0) return [];
 
-    const rules = resources.flatMap((resource) =>
-      rulesNaming(role, resource, ['get']).map((rule) => ({
-        ...rule,
-        apiGroups: [''],
-        resources: [resource],
-        verbs: ['create'],
-      })),
-    );
+    const resources = [...new Set(rules.flatMap((rule) => rule.resources ?? []))];
     return {
       object: nameOf(role),
       cause: `its users could no longer open ${resources.join(', ')}, which needs the verb "create". If they should not, remove that from the role instead`,
@@ -44,55 +34,27 @@ export const sessionRolesCheck = switchCheck({ name: 'SessionRoles', isBlocking:
 export const driverRolesCheck = switchCheck(
   { name: 'DriverRoles', isBlocking: true },
   ['coarse-claim-status'],
-  async ({ admin }) => {
-    const verbs = ['update', 'patch'];
-    const hasFinerRule = (role: AnyRole) =>
-      role.rules?.some(({ resources = [] }) => resources.some((name) => /^(\*|resourceclaims\/(binding|driver))$/.test(name)));
-    const rule = {
-      apiGroups: ['resource.k8s.io'],
-      resources: ['resourceclaims/driver'],
-      verbs: verbs.flatMap((verb) => [`associated-node:${verb}`, `arbitrary-node:${verb}`]),
-    };
-    return (await usedRoles(admin))
-      .filter((role) => rulesNaming(role, 'resourceclaims/status', verbs).length > 0 && !hasFinerRule(role))
-      .map((role) => ({
+  async ({ admin }) =>
+    (await listUsedRoles(admin)).flatMap((role) => {
+      const rule = missingDriverRule(role);
+      if (rule === undefined) return [];
+
+      return {
         object: nameOf(role),
         cause:
           'its users could no longer report the devices of ResourceClaims. The fix is for a driver; give a scheduler update and patch on resourceclaims/binding instead',
         fix: patchCommand(role, 'add', { '/rules/-': rule }),
-      }));
-  },
+      };
+    }),
 );
 
-type AnyRole = Persisted<Role> | Persisted<ClusterRole>;
-
-/** The roles that are bound, or may be aggregated into one that is. The API server maintains the built-in ones. */
-async function usedRoles(admin: ApiClient): Promise<readonly AnyRole[]> {
+async function listUsedRoles(admin: ApiClient): Promise<readonly AnyRole[]> {
   const bindings = [
     ...(await listAll(admin, resourceTypes.roleBindings)),
     ...(await listAll(admin, resourceTypes.clusterRoleBindings)),
   ];
-  const bound = new Set(
-    bindings.map(({ metadata, roleRef: { kind, name } }) =>
-      nameOf({ kind, metadata: { name, namespace: kind === 'Role' ? metadata.namespace : undefined } }),
-    ),
-  );
   const roles = [...(await listAll(admin, resourceTypes.roles)), ...(await listAll(admin, resourceTypes.clusterRoles))];
-  return roles.filter((role) => {
-    const labels = Object.keys(role.metadata.labels ?? {});
-    if ('aggregationRule' in role || labels.includes('kubernetes.io/bootstrapping')) return false;
-    return bound.has(nameOf(role)) || labels.some((label) => label.includes('aggregate-to'));
-  });
-}
-
-function rulesNaming({ rules = [] }: AnyRole, resource: string, wanted: readonly string[]): readonly PolicyRule[] {
-  return rules.filter(
-    ({ resources, verbs }) => resources?.includes(resource) && verbs.some((verb) => verb === '*' || wanted.includes(verb)),
-  );
-}
-
-function allows(role: AnyRole, resource: string, verb: string): boolean {
-  return [resource, '*'].some((name) => rulesNaming(role, name, [verb]).length > 0);
+  return usedRoles(roles, bindings);
 }
 
 export const namespaceUsersCheck = switchCheck(

@@ -1,11 +1,9 @@
 import { BlockList, isIPv6 } from 'node:net';
-import { type Ingress, type Persisted, resourceTypes, type Service } from '@flotilla/api';
+import { type Ingress, openedFamily, type Persisted, resourceTypes, type Service } from '@flotilla/api';
 import { urlHost } from '@flotilla/base';
 import { lookupHost } from '@flotilla/system';
 import type { UpgradeFinding } from '../check.js';
 import { kubectlOn, listAll, nameOf, switchCheck } from './switch-check.js';
-
-const rangesAnnotation = 'service.beta.kubernetes.io/load-balancer-source-ranges';
 
 /** The addresses that 0.9's gateway connects to only with the switch. */
 const localAddresses = new BlockList();
@@ -75,25 +73,18 @@ function familyOf(address: string): 'ipv4' | 'ipv6' {
 export const sourceRangesCheck = switchCheck(
   { name: 'SourceRanges', isBlocking: true },
   ['single-family-source-ranges'],
-  async ({ admin }) => (await listAll(admin, resourceTypes.services)).flatMap(openedFamily),
+  async ({ admin }) => (await listAll(admin, resourceTypes.services)).flatMap(sourceRangeFindings),
 );
 
-function openedFamily(service: Persisted<Service>): readonly UpgradeFinding[] {
-  const { type, ipFamilies = [], loadBalancerSourceRanges: listed = [] } = service.spec;
-  const given = listed.length > 0 ? listed : (service.metadata.annotations?.[rangesAnnotation]?.split(',') ?? []);
-  const ranges = given.map((range) => range.trim());
-  const whole = ranges.find((range) => range.endsWith('/0'));
-  if (type !== 'LoadBalancer' || whole === undefined) return [];
+function sourceRangeFindings(service: Persisted<Service>): readonly UpgradeFinding[] {
+  const opened = openedFamily(service);
+  if (opened === undefined) return [];
 
-  const isV6 = whole.includes(':');
-  const closed = isV6 ? 'IPv4' : 'IPv6';
-  if (!ipFamilies.includes(closed) || ranges.some((range) => range.includes(':') !== isV6)) return [];
-
-  const halves = isV6 ? ['::/1', '8000::/1'] : ['0.0.0.0/1', '128.0.0.0/1'];
+  const { whole, family, halves } = opened;
   return [
     {
       object: nameOf(service),
-      cause: `the source range ${whole} would also admit all ${closed} clients. The fix keeps them out; to admit them, add ${isV6 ? '0.0.0.0/0' : '::/0'} instead`,
+      cause: `the source range ${whole} would also admit all ${family} clients. The fix keeps them out; to admit them, add ${family === 'IPv4' ? '0.0.0.0/0' : '::/0'} instead. Correct its manifest too`,
       fix: kubectlOn(service, 'patch', '-p', JSON.stringify({ spec: { loadBalancerSourceRanges: halves } })),
     },
   ];

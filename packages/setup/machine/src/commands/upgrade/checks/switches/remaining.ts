@@ -1,4 +1,4 @@
-import { resourceTypes } from '@flotilla/api';
+import { matchesOnNamespaceObject, resourceTypes } from '@flotilla/api';
 import { kubectlOn, listAll, nameOf, patchCommand, switchCheck } from './switch-check.js';
 
 const admissionGroup = 'admissionregistration.k8s.io';
@@ -32,14 +32,12 @@ export const matchConditionsCheck = switchCheck(
       ...(await listAll(admin, resourceTypes.validatingAdmissionPolicies)),
       ...(await listAll(admin, resourceTypes.mutatingAdmissionPolicies)),
     ];
-    return policies
-      .filter(({ spec }) => spec?.matchConditions?.some(({ expression }) => /(?<![\w.])namespaceObject\s*[.[]/.test(expression)))
-      .map((policy) => ({
-        object: nameOf(policy),
-        cause:
-          'its matchConditions would fail, because namespaceObject is null there; use matchConstraints.namespaceSelector instead',
-        fix: kubectlOn(policy, 'edit'),
-      }));
+    return policies.filter(matchesOnNamespaceObject).map((policy) => ({
+      object: nameOf(policy),
+      cause:
+        'its matchConditions would fail, because namespaceObject is null there; use matchConstraints.namespaceSelector instead',
+      fix: kubectlOn(policy, 'edit'),
+    }));
   },
 );
 
