@@ -146,6 +146,21 @@ test('a cluster without switches changes only in that its nodes keep serving sit
   assert.deepEqual(await cluster.labels('minions/cp1'), { ...controlPlane, 'flotilla.local/gateway-ipv6': 'true' });
 });
 
+test('a source range admits no other address family than before', async (t) => {
+  const rangesAfter = async (ranges: readonly string[], ...switches: SwitchName[]) => {
+    const cluster = emptyCluster(t);
+    await cluster.setSwitches(...switches);
+    const spec = { type: 'LoadBalancer', ipFamilies: ['IPv4', 'IPv6'], loadBalancerSourceRanges: ranges };
+    await cluster.put('services/specs/shop/web', { metadata: { namespace: 'shop' }, spec });
+    await cluster.start();
+    return (await cluster.client.get(kinds.services, 'web', { namespace: 'shop' })).spec.loadBalancerSourceRanges;
+  };
+
+  assert.deepEqual(await rangesAfter(['0.0.0.0/0'], 'single-family-source-ranges'), ['0.0.0.0/1', '128.0.0.0/1']);
+  assert.deepEqual(await rangesAfter(['0.0.0.0/0', '::/0'], 'single-family-source-ranges'), ['0.0.0.0/0', '::/0']);
+  assert.deepEqual(await rangesAfter(['0.0.0.0/0']), ['0.0.0.0/0']);
+});
+
 test('a damaged or undecryptable object harms only itself', async (t) => {
   const cluster = await oldCluster(t);
   const damaged = {

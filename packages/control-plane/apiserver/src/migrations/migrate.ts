@@ -6,6 +6,7 @@ import type { Migration, MigrationContext } from './migration.js';
 import { revokeGatewaySecrets, revokeProxyPermissions } from './permissions.js';
 import { type MigrationRecord, readProgress, readsSwitches } from './record.js';
 import { carryOverGatewayIpv6, carryOverTiming } from './settings.js';
+import { keepFamiliesClosed } from './source-ranges.js';
 import { Overtaken } from './stored-objects.js';
 import { type SwitchName, switchNames } from './switch-names.js';
 import { enforceBaselineForUsers, keepUsersConfined } from './tenants.js';
@@ -13,6 +14,7 @@ import { retainVolumes } from './volumes.js';
 
 const migrations: readonly Migration[] = [
   retainVolumes,
+  keepFamiliesClosed,
   enforceBaselineForUsers,
   keepUsersConfined,
   carryOverTiming,
