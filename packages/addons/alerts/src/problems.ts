@@ -56,6 +56,8 @@ const workloadKinds = [
 const ownReasons = ['AlertsNotDelivered', 'AlertsStopped'];
 /** The effects of faults that have their own alerts if they last. */
 const symptomReasons = ['NodesAvoided', 'TrafficNotDrained'];
+/** A role may name a resource that its users never need. */
+const roleReasons = ['SessionRole', 'DriverRole'];
 
 const refText = ({ kind, namespace, name }: ObjectRef) => `${kind} ${namespace === undefined ? '' : `${namespace}/`}${name}`;
 
@@ -124,7 +126,7 @@ export function observationOf({ findings, warnings = [], downServices = [] }: Re
   const hosts = [...new Set(losses.map(hostOf))];
   // A warning with a finding's reason only sums up those findings.
   const isNew = ({ reason }: Warning) => !ownReasons.includes(reason) && !findings.some((finding) => finding.reason === reason);
-  const causes = warnings.filter(({ reason }) => !symptomReasons.includes(reason));
+  const causes = warnings.filter(({ reason }) => !symptomReasons.includes(reason) && !roleReasons.includes(reason));
   return {
     problems: [
       ...hosts.flatMap((name) =>

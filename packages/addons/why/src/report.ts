@@ -5,6 +5,7 @@ import { analyseCluster, analyseInfrastructure, analyseObject, analysers } from 
 import { analyseConnection } from './connection.js';
 import { downServices } from './down-services.js';
 import { type Analysis, type Finding, group, type ObjectRef, refOf } from './finding.js';
+import { ineffectiveRuleWarnings } from './ineffective-rules.js';
 import { learnerProblems, storeQuorumProblems } from './infrastructure/store.js';
 import { slowDiskProblems } from './infrastructure/store-capacity.js';
 import type { Backend } from './kinds/backend.js';
@@ -83,6 +84,7 @@ export async function diagnoseCluster(
     ...taintWarnings(view),
     ...spreadWarnings(view),
     ...undrainedPodWarnings(view),
+    ...ineffectiveRuleWarnings(view),
   ];
   const report = await clusterReport(snapshot, (view) => analyseCluster(view, namespace), warn, namespace);
   const coversCluster = report.warnings !== undefined;

@@ -75,6 +75,19 @@ const healthy = {
 };
 for (const [name, objects] of Object.entries(healthy)) test(`${name} is no problem`, () => assert.equal(reasons(objects), ''));
 
+test('a CronJob whose Jobs are rejected is a problem until it creates one', () => {
+  const cronJob = make('CronJob', 'w', { spec: {} });
+  const attempt = (reason: string, age: number) =>
+    make('Event', reason, {
+      reason,
+      message: 'Error creating job: invalid',
+      involvedObject: cronJob.metadata,
+      lastTimestamp: ago(age),
+    });
+  assert.equal(reasons([cronJob, attempt('FailedCreate', 90)]), 'PodsRejected');
+  assert.equal(reasons([cronJob, attempt('FailedCreate', 90), attempt('SuccessfulCreate', 30)]), '');
+});
+
 const passing: readonly (readonly [name: string, reason: string, seconds: number, (age: number) => readonly Persisted[]])[] = [
   ['a first ACME order', 'CertificateNotIssued', 300, (age) => [tlsIngress, order(age)]],
   [

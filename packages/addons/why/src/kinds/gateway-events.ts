@@ -1,6 +1,6 @@
-import { gatewaySharing, type Persisted } from '@flotilla/api';
+import { gatewaySharing, type Persisted, resourceTypes } from '@flotilla/api';
 import { type Finding, finding } from '../finding.js';
-import { kubectl } from '../text.js';
+import { flag, kubectl, kubectlOn } from '../text.js';
 import { eventsOf, type View } from '../view.js';
 
 /**
@@ -17,10 +17,27 @@ export function gatewayRejection(view: View, object: Persisted, judged: readonly
       reason: `${kind}Rejected`,
       cause: `The gateway does not serve all of ${kind} ${metadata.name}`,
       evidence: [latest.message],
-      fix: 'Correct the host, path, annotation or backend that the message names, or get the consent that it names.',
-      command: kubectl(metadata.namespace ?? '', 'edit', kind.toLowerCase(), metadata.name),
+      ...(hostConsent(view, metadata.namespace ?? '', latest.message ?? '') ?? {
+        fix: 'Correct the host, path, annotation or backend that the message names, or get the consent that it names.',
+        command: kubectl(metadata.namespace ?? '', 'edit', kind.toLowerCase(), metadata.name),
+      }),
     }),
   ];
+}
+
+/** How the owner shares the host that the gateway has refused to `guest`, if the user may see the owner's Ingress. */
+function hostConsent(view: View, guest: string, message: string) {
+  const { shareHosts } = gatewaySharing;
+  const [, host, holder] = /host "([^"]+)" belongs to namespace "([a-z\d-]+)": its owner must add /.exec(message) ?? [];
+  if (holder === undefined) return undefined;
+  const owner = view.list(resourceTypes.ingresses, holder)?.find(({ spec }) => spec.rules?.some((rule) => rule.host === host));
+  if (owner === undefined) return undefined;
+
+  const present = owner.metadata.annotations?.[shareHosts]?.match(/[^\s,]+/g) ?? [];
+  return {
+    fix: `Use another host. Or, if namespace ${holder} trusts namespace ${guest} with all hosts of Ingress ${owner.metadata.name}, share them.`,
+    command: kubectlOn(owner, 'annotate', flag('--overwrite'), `${shareHosts}=${[...new Set([...present, guest])].join()}`),
+  };
 }
 
 /** A sentence on the other namespaces that name an object's hosts, after a space; '' if the gateway has reported none. */

@@ -36,6 +36,19 @@ function findingsOf(metadata: object, rest: object, warning: object = {}, others
 }
 const withTls = { spec: { tls: [{ secretName: 'tls' }] } };
 
+test("a refused host gets the command with which its owner shares it, if the user sees the owner's Ingress", () => {
+  const message = 'host "a" belongs to namespace "team": its owner must add "default" to the annotation';
+  const annotations = { 'gateway.flotilla.local/share-hosts': 'wiki' };
+  const owner = make('Ingress', 'web', { spec: { rules: [{ host: 'a' }] } }, { namespace: 'team', annotations });
+  const commandWith = (...others: Persisted[]) =>
+    findingsOf({}, { spec: {} }, { reason: 'Rejected', message }, others)[0]?.fix.command;
+  assert.equal(
+    commandWith(owner),
+    'kubectl -n team annotate ingress/web --overwrite gateway.flotilla.local/share-hosts=wiki,default',
+  );
+  assert.equal(commandWith(), 'kubectl -n default edit ingress shop');
+});
+
 test('a certificate that is being issued is no problem, and hides no other warning', () => {
   const certificate = make('Certificate', 'c', { spec: { secretName: 'tls' } }, { creationTimestamp: ago(10) });
   const problems = (message: string) => findingsOf({}, withTls, { reason: 'Rejected', message }, [certificate]).filter(isProblem);

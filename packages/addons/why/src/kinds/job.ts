@@ -66,6 +66,9 @@ export function analyseCronJob(view: View, cronJob: Persisted<CronJob>): Analysi
   const last = status?.lastScheduleTime === undefined ? 'has not run yet' : `last ran at ${status.lastScheduleTime}`;
   const summary = `CronJob ${metadata.name} (${spec?.schedule}) ${last}.`;
   if (spec?.suspend === true) return { summary, findings: [suspended(cronJob)] };
+  const rejected = rejectionOf(view, cronJob);
+  if (rejected.length > 0) return { summary, findings: rejected };
+
   const [newest] = newestFirst(ownedBy(view, resourceTypes.jobs, cronJob));
   return { summary, findings: newest === undefined ? [] : attributeTo(cronJob, analyseJob(view, newest).findings) };
 }

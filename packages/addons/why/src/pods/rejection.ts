@@ -4,7 +4,7 @@ import { deadWebhook } from '../infrastructure/webhook.js';
 import { didYouMean, kubectl } from '../text.js';
 import { type Condition, conditionOf, eventsOf, namesOf, type View } from '../view.js';
 
-type Owner = Persisted<KubernetesObject & { readonly status?: { readonly conditions?: readonly Condition[] } }>;
+type Owner = Persisted<KubernetesObject & { readonly status?: object & { readonly conditions?: readonly Condition[] } }>;
 
 /** Why the API server rejects the pods that a controller tries to create. */
 export function rejectionOf(view: View, owner: Owner): readonly Finding[] {
