@@ -40,10 +40,18 @@ function withFormerNetwork(ports: Responses): Responses {
 }
 
 function passesTrustTests(dnsPort: number, withNetwork = (ports: Responses) => ports): void {
-  test('a label gives the node a gateway too, as in a new cluster', async () => {
+  test('a label decides which nodes run a gateway, as in a new cluster', async () => {
     // The database's Ingress would answer a stranger's request for any host.
-    await sh('cp1', 'kubectl delete ingress db; kubectl label --overwrite node cp1 n1 node-role.kubernetes.io/gateway=');
-    for (const name of ['cp1', 'n1']) await site.soon('cp1', `curl -sIm 5 ${site.machines.address(name)}:10080`, /^HTTP\S+ 404/);
+    await sh('cp1', 'kubectl delete ingress db');
+    const label = (name: string) => sh('cp1', `kubectl label --overwrite node ${name} node-role.kubernetes.io/gateway=`);
+    const request = (name: string) => `curl -sIm 5 ${site.machines.address(name)}:10080`;
+
+    // A restored cluster has no label yet, so the first one stops the node's gateway.
+    await label('cp1');
+    await site.soon('cp1', `${request('n1')} || echo curl $?`, /^curl 7$/m);
+
+    await label('n1');
+    for (const name of ['cp1', 'n1']) await site.soon('cp1', request(name), /^HTTP\S+ 404/);
   });
 
   const ports = { cp1: withNetwork(exposure.controlPlane), n1: withNetwork(exposure.node) };
