@@ -96,6 +96,7 @@ export {
   missingSessionRules,
   openedFamily,
   usedRoles,
+  withFamilyClosed,
 } from './conventions/lost-effects.js';
 export {
   avoidanceReport,

@@ -1,4 +1,4 @@
-import { openedFamily, type Service } from '@flotilla/api';
+import { openedFamily, type Service, withFamilyClosed } from '@flotilla/api';
 import type { Migration } from './migration.js';
 
 /** The range 0.0.0.0/0 or ::/0 admitted only its own address family, and the other one must stay out. */
@@ -8,12 +8,7 @@ export const keepFamiliesClosed: Migration = async ({ objects, wasOn, log }) => 
   for (const service of await objects.list<Service>('services/specs')) {
     if (openedFamily(service) === undefined) continue;
     const key = `${service.metadata.namespace}/${service.metadata.name}`;
-    await objects.update(`services/specs/${key}`, withHalves);
+    await objects.update<Service>(`services/specs/${key}`, withFamilyClosed);
     log.warn({ service: key }, 'split a source range in two, so that it still admits only its own address family');
   }
 };
-
-function withHalves(service: Service): Service {
-  const opened = openedFamily(service);
-  return opened === undefined ? service : { ...service, spec: { ...service.spec, loadBalancerSourceRanges: opened.halves } };
-}

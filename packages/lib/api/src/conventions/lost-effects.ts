@@ -85,3 +85,9 @@ export function openedFamily({ metadata, spec }: Service): OpenedFamily | undefi
   if (!ipFamilies.includes(family) || ranges.some((range) => range.includes(':') !== isV6)) return undefined;
   return { whole, family, halves: isV6 ? ['::/1', '8000::/1'] : ['0.0.0.0/1', '128.0.0.0/1'] };
 }
+
+/** Splits the source range that would admit the other address family too. */
+export function withFamilyClosed<T extends Service>(service: T): T {
+  const opened = openedFamily(service);
+  return opened === undefined ? service : { ...service, spec: { ...service.spec, loadBalancerSourceRanges: opened.halves } };
+}

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import type { Service } from '@flotilla/api';
 import { type Manifest, sections } from '../archive/format.js';
 import { recordingReporter, shopObject, temporaryDirectory } from '../testing/fixtures.js';
 import { migrateSaved } from './earlier-release.js';
@@ -39,3 +40,19 @@ for (const [title, decided, on, subject, expected] of [
     const label = objects[0]?.metadata.labels?.['flotilla.local/confine-users'];
     assert.deepEqual([volumes.get('share')?.spec?.persistentVolumeReclaimPolicy, label], expected);
   });
+
+test('a source range admits no other address family than it did in the backup', async (t) => {
+  const directory = temporaryDirectory(t);
+  const spec = { type: 'LoadBalancer', ipFamilies: ['IPv4', 'IPv6'], loadBalancerSourceRanges: ['0.0.0.0/0'] };
+  const rangesAfter = async (store: string) => {
+    writeFileSync(join(directory, sections.store), store);
+    const { objects } = await migrateSaved(
+      { manifest: { version: 2 } as Manifest, directory, namespace: 'shop', reporter: recordingReporter().reporter },
+      { objects: [shopObject('v1/Service', 'web', { spec })], volumes: new Map(), kubeSystem: undefined },
+    );
+    return (objects[0] as Service).spec.loadBalancerSourceRanges;
+  };
+
+  assert.deepEqual(await rangesAfter(''), ['0.0.0.0/1', '128.0.0.0/1']);
+  assert.deepEqual(await rangesAfter('{"key":"legacybehaviors/single-family-source-ranges","base64":""}\n'), ['0.0.0.0/0']);
+});

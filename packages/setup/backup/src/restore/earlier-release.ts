@@ -4,16 +4,19 @@ import {
   confineUsersLabel,
   gatewayIdentity,
   type KubernetesObject,
+  openedFamily,
   type Persisted,
   type PersistentVolume,
   podSecurityPolicyOf,
   type RoleBinding,
   removedSwitches,
+  withFamilyClosed,
 } from '@flotilla/api';
 import type { SavedEntry } from '../access/registry.js';
 import { type Manifest, sections } from '../archive/format.js';
 import { readJsonLines } from '../archive/json-lines.js';
 import type { Reporter } from '../reporter.js';
+import { isKind } from './namespace-objects.js';
 
 const lastFormatWithSwitches = 3;
 const decisionPrefix = 'legacybehaviors/';
@@ -51,11 +54,20 @@ export async function migrateSaved({ manifest, directory, namespace, reporter }:
     reporter.warn(`volume ${name} is restored with the reclaim policy Retain, because Recycle now erases its data`);
   }
 
+  const objects = saved.objects.map((object) => {
+    if (!wasOn('single-family-source-ranges') || !isKind(object, 'v1/Service') || openedFamily(object) === undefined)
+      return object;
+    reporter.warn(
+      `Service ${object.metadata.name} is restored with its source range split in two, which keeps the other address family out`,
+    );
+    return withFamilyClosed(object);
+  });
+
   // Where namespaces were trusted, the boundary did not confine an operator's own ServiceAccounts.
   const isConfined = ({ kind, namespace: home = namespace }: Subject) =>
     !wasOn('trusted-namespaces') || kind !== 'ServiceAccount' || home !== namespace;
-  const confinesUsers = wasOn('confined-operators') && saved.objects.flatMap(subjectsOf).some(isConfined);
-  return { ...saved, volumes, objects: confinesUsers ? saved.objects.map(withConfinedUsers) : saved.objects };
+  const confinesUsers = wasOn('confined-operators') && objects.flatMap(subjectsOf).some(isConfined);
+  return { ...saved, volumes, objects: confinesUsers ? objects.map(withConfinedUsers) : objects };
 }
 
 type Subject = NonNullable<RoleBinding['subjects']>[number];
