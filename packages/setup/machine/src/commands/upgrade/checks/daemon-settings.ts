@@ -1,6 +1,8 @@
+import { join } from 'node:path';
 import { errorMessage } from '@flotilla/base';
-import { machineProcesses } from '@flotilla/cluster';
+import { flagOf, keyFileNames, machineProcesses } from '@flotilla/cluster';
 import { checkDaemon, type IgnoredSetting } from '@flotilla/process';
+import { pathExists } from '@flotilla/system';
 import type { UpgradeCheck, UpgradeFinding, UpgradeSite } from './check.js';
 
 const daemons = ['apiserver', 'scheduler', 'kubelet'] as const;
@@ -35,5 +37,11 @@ export async function skippedFiles(
   name: (typeof daemons)[number],
 ): Promise<readonly IgnoredSetting[]> {
   const spec = saved.machine && machineProcesses(saved.machine, state).find(({ component }) => component === name);
-  return spec === undefined ? [] : checkDaemon(await load(name), spec.args, 'checkFiles');
+  if (spec === undefined) return [];
+
+  // A machine of a release before 0.5 gets this file when it starts.
+  const keys = join(state.pki, keyFileNames.encryptionConfig);
+  const awaitsKeys = flagOf(spec, 'encryption-provider-config') === keys && !pathExists(keys);
+  const args = spec.args.filter((arg) => !(awaitsKeys && arg.startsWith('--encryption-provider-config')));
+  return checkDaemon(await load(name), args, 'checkFiles');
 }

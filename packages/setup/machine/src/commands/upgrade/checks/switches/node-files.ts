@@ -57,6 +57,7 @@ function nodeCheck(
       const kubelet = specs.find(({ component }) => component === 'kubelet');
       const lacks = (file: string) => lacksFile(site, file);
       if (machine === undefined || kubelet === undefined || !files.some(lacks)) return [];
+      if (machine.controlPlane && admin === undefined) return []; // `ClusterAPI` reports that
 
       const run = async (client: ApiClient) => {
         const all = await listAll(client, resourceTypes.pods, { fieldSelector: `spec.nodeName=${machine.host.name}` });
