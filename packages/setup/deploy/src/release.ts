@@ -5,6 +5,7 @@ import type { ImagePlan, ImageRequest } from './images.js';
 import { fieldAt, findSame, isJob, isWorkload, kindOf, podSpecOf } from './objects.js';
 import { pinnedUnlessAdopted } from './plan/adopted-jobs.js';
 import { asForbidden } from './plan/dependencies.js';
+import { recordWhatIsFound } from './plan/found-state.js';
 import { describeHook, isSkippedHook, withJobsInOrder } from './plan/job-order.js';
 import { sortLeftovers } from './plan/leftovers.js';
 import { planRelease } from './plan/plan.js';
@@ -20,8 +21,8 @@ import {
   markOf,
   refuseOthersObjects,
 } from './record/application.js';
-import { type Members, readMembers, recordWhatIsFound } from './record/found.js';
 import { History } from './record/history.js';
+import { type Members, readMembers } from './record/members.js';
 import { contentOf, lastGood, positionOf } from './record/record.js';
 import { lastAppliedOf } from './record/snapshot.js';
 import type { RunOptions } from './run/after-failure.js';

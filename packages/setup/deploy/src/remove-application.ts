@@ -5,8 +5,8 @@ import { keptNames, type Leftovers, type Protected, sortLeftovers } from './plan
 import { printPlan, type Row } from './plan/render.js';
 import { applicationOf, setApplication } from './record/application.js';
 import { findApplication } from './record/find-application.js';
-import { readMembers } from './record/found.js';
 import { History, listApplications } from './record/history.js';
+import { readMembers } from './record/members.js';
 import { recordSecretType } from './record/stored-record.js';
 import { removeObjects } from './run/run-steps.js';
 import { type SessionOptions, withSession } from './run/with-session.js';

@@ -16,14 +16,15 @@ import {
 } from './objects.js';
 import { checksumKeyAnnotation } from './plan/checksums.js';
 import { type Destination, pendingEntries, releaseDestination, workloadDestination } from './plan/destination.js';
+import { recordWhatIsFound } from './plan/found-state.js';
 import { sortLeftovers } from './plan/leftovers.js';
 import { planRelease } from './plan/plan.js';
 import { printPlan, type Row } from './plan/render.js';
 import type { Step, Wanted } from './plan/step.js';
 import { belongsTo, chooseApplication, markOf } from './record/application.js';
 import { findApplication } from './record/find-application.js';
-import { type Members, readMembers, recordWhatIsFound } from './record/found.js';
 import { History } from './record/history.js';
+import { type Members, readMembers } from './record/members.js';
 import { digestOf, type Entry, isPending, lastGood, positionOf } from './record/record.js';
 import { isOrdinary } from './record/trust.js';
 import type { RunOptions } from './run/after-failure.js';

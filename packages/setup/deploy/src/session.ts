@@ -26,6 +26,8 @@ export interface Session {
   /** The limit of each wait. */
   readonly timeoutMs: number;
   readonly redactor: Redactor;
+  /** For the plan: the locks that the user may not take. */
+  readonly unlocked: readonly string[];
   print(line: string): void;
   /** Formats a `flotilla` command for the same cluster. */
   command(...words: readonly string[]): string;

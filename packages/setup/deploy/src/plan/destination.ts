@@ -3,8 +3,8 @@
 import { equalJson } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
 import { fieldAt, findSame, isWorkload, nameIn, shortName, withoutRepeats } from '../objects.js';
-import { entriesOf, type Members } from '../record/found.js';
 import type { History } from '../record/history.js';
+import { entriesOf, type Members } from '../record/members.js';
 import {
   contentOf,
   type Entry,

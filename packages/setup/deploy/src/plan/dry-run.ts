@@ -2,8 +2,8 @@ import { hasReason, type KubernetesObject, StatusError } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
 import { applyTarget, type Target } from '@flotilla/cluster';
 import { kindOf, nameIn, withField } from '../objects.js';
-import { applyWanted } from '../run/apply.js';
 import { ignoreForbidden, type Session } from '../session.js';
+import { applyWanted } from './apply.js';
 import type { Wanted } from './step.js';
 import { typeDefinedBy } from './targets.js';
 

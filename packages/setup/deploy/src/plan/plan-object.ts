@@ -12,13 +12,14 @@ import {
   withField,
 } from '../objects.js';
 import { applicationAnnotation } from '../record/application.js';
+import { hasAddedProbe } from '../wait/added-probe.js';
 import { jobState } from '../wait/readiness.js';
 import { isAutoscaled, listAutoscalers } from './autoscalers.js';
 import { changedPaths, changesRecord, changesUnder, describeChanges } from './changes.js';
 import { checksumKeyAnnotation, isTracked, namesReadBy, withChecksums } from './checksums.js';
 import { type Checks, dryRun, dryRunCreation } from './dry-run.js';
 import { sharesImage } from './job-order.js';
-import { hasAddedProbe, withRecreateStrategy, withTcpProbe } from './safe-rollout.js';
+import { withRecreateStrategy, withTcpProbe } from './safe-rollout.js';
 import type { Step, Wanted } from './step.js';
 
 export function plainStep(target: Wanted, live: Persisted | undefined): Step {

@@ -1,5 +1,5 @@
 import { fieldAt, isJob, type Named, nameIn } from '../objects.js';
-import type { Locked } from '../run/with-session.js';
+import type { Session } from '../session.js';
 import type { Action, Plan, Step } from './step.js';
 
 const verbs: Readonly<Record<Action, string>> = { create: 'create', update: 'update', replace: 'run', await: 'wait', keep: '' };
@@ -21,7 +21,7 @@ interface Extras {
   readonly unchecked?: readonly string[];
 }
 
-export function printPlan(session: Locked, plan: Plan, { title, images = [], rows, warnings, unchecked = [] }: Extras): void {
+export function printPlan(session: Session, plan: Plan, { title, images = [], rows, warnings, unchecked = [] }: Extras): void {
   const { home, redactor } = session;
   const { steps } = plan;
   const active = steps.filter(({ action }) => action !== 'keep');

@@ -5,24 +5,18 @@ import { ConfigError } from '@flotilla/base';
 import { annotationOf, fieldAt, findSame, kindOf, listAt, selectsPodsOf, shortName, textAt, withField } from '../objects.js';
 import { lastAppliedOf } from '../record/snapshot.js';
 import { listLive, readLive } from '../session.js';
+import { hasAddedProbe, probeAnnotation, probeMark } from '../wait/added-probe.js';
 import { isForOneNode, writableClaimsOf } from './claims.js';
 import { asForbidden } from './dependencies.js';
 import type { Checks } from './dry-run.js';
 import type { Wanted } from './step.js';
 
-/** On a Deployment, `none` declines the probe. On a pod template, `added` says that the probe is not the file's. */
-const probeAnnotation = 'flotilla.local/readiness-probe';
-const probeMark = ['spec', 'template', 'metadata', 'annotations', probeAnnotation];
 const containersPath = ['spec', 'template', 'spec', 'containers'];
 
 interface Port {
   readonly containerIndex: number;
   readonly number: number;
   readonly name?: string | undefined;
-}
-
-export function hasAddedProbe(workload: KubernetesObject | undefined): boolean {
-  return textAt(workload, ...probeMark) === 'added';
 }
 
 const isTcp = (port: unknown): boolean => (textAt(port, 'protocol') ?? 'TCP') === 'TCP';

@@ -1,5 +1,5 @@
 import { ConfigError } from '@flotilla/base';
-import type { SessionOptions } from '../run/with-session.js';
+import type { Session } from '../session.js';
 import type { Application } from './application.js';
 import { listApplications } from './history.js';
 
@@ -9,7 +9,7 @@ import { listApplications } from './history.js';
  * @throws ConfigError
  */
 export async function findApplication(
-  options: Pick<SessionOptions, 'client' | 'signal' | 'namespace'>,
+  options: Pick<Session, 'client' | 'signal'> & { readonly namespace: string | undefined },
   name: string | undefined,
 ): Promise<Application> {
   const namespace = options.namespace ?? options.client.defaultNamespace;

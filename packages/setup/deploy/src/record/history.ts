@@ -87,6 +87,11 @@ export class History {
     this.#records = [...others, record].sort((a, b) => a.number - b.number);
   }
 
+  /** In memory only, as `add` is. */
+  withdraw(records: readonly ReleaseRecord[]): void {
+    for (const record of records) this.add({ ...record, result: 'withdrawn' });
+  }
+
   /**
    * Stores what has changed in memory: new records, and the results of others.
    * @param own a record of this command, whose content is stored again

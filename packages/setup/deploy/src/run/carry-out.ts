@@ -1,7 +1,7 @@
 /** The path that a release and a rollback share: record, write, wait, remove, check the site, and put back after a failure. */
 
 import { applicationOf, setApplication } from '../record/application.js';
-import { imagesIn, withdraw } from '../record/found.js';
+import { imagesIn } from '../record/members.js';
 import { isPending } from '../record/record.js';
 import { outlasting } from '../session.js';
 import { awaitSite, type Site } from '../site/site.js';
@@ -35,7 +35,7 @@ export async function carryOut(session: Locked, change: Change, options: RunOpti
     throw error;
   }
 
-  withdraw(history, change.withdraws);
+  history.withdraw(change.withdraws);
   const objects = entriesAfter(change, (step) => run.written.get(step) ?? step.live);
   const good = { ...record, result: 'good', objects, images: imagesIn(objects), before: undefined } as const;
   const unrecorded = isRecorded ? await history.tryToStore(session, good) : undefined;

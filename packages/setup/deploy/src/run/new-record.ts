@@ -3,8 +3,8 @@ import { findSame, identityOf, isRestorable, isWorkload, kindOf, recordAt, withF
 import { keptNames } from '../plan/leftovers.js';
 import { changesObject, type Step } from '../plan/step.js';
 import { belongsTo } from '../record/application.js';
-import { entriesOf, imagesIn } from '../record/found.js';
 import type { History } from '../record/history.js';
+import { entriesOf, imagesIn } from '../record/members.js';
 import { contentOf, type Entry, entryOf, isPending, lastGood, type ReleaseRecord, recordsInEffect } from '../record/record.js';
 import { snapshotOf } from '../record/snapshot.js';
 import { type Live, readAll, type Session, userName } from '../session.js';

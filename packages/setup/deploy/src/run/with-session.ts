@@ -14,8 +14,6 @@ export interface SessionOptions extends Pick<Session, 'client' | 'signal' | 'tim
 }
 
 export interface Locked extends Session {
-  /** For the plan: the locks that the user may not take. */
-  readonly unlocked: readonly string[];
   /** Takes the lock of a namespace that did not exist when the session began. */
   lockCreated(namespace: string): Promise<void>;
 }

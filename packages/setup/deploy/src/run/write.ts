@@ -2,12 +2,12 @@ import { hasReason, ignoreNotFound, type Job, type Persisted, podIsTerminal } fr
 import { NotYet, ProgressDeadline, retry, waitFor } from '@flotilla/base';
 import { isTransientError } from '@flotilla/client';
 import { kindOf, type Named, nameIn, podSpecOf } from '../objects.js';
+import { applyWanted } from '../plan/apply.js';
 import type { Step } from '../plan/step.js';
 import { isOutage, type Live, outlasting, readLive, type Session } from '../session.js';
 import { NotReadyError } from '../wait/problems.js';
 import { conditionOf, jobState } from '../wait/readiness.js';
 import { waitUntilReady } from '../wait/wait.js';
-import { applyWanted } from './apply.js';
 
 const attemptsMax = 20;
 const retryDelayMs = 500;

@@ -1,7 +1,7 @@
 import type { ContainerStatus, KubernetesObject, Pod } from '@flotilla/api';
 import type { Finding } from '@flotilla/why';
 import { countAt, fieldAt, isJob, kindOf, type Named } from '../objects.js';
-import { hasAddedProbe } from '../plan/safe-rollout.js';
+import { hasAddedProbe } from './added-probe.js';
 import type { Observation } from './observe.js';
 import { conditionOf, isObserved } from './readiness.js';
 

@@ -1,57 +1,21 @@
 import { equalJson, type KubernetesObject, type Persisted } from '@flotilla/api';
-import { findSame, imagesOf, isRestorable, isWorkload, kindOf, type Named, podSpecOf, withoutRepeats } from '../objects.js';
-import { changesRecord } from '../plan/changes.js';
-import { type Live, readAll, type Session } from '../session.js';
-import { readinessOf } from '../wait/readiness.js';
-import { belongsTo } from './application.js';
-import type { History } from './history.js';
+import { findSame, isRestorable, isWorkload, kindOf, type Named, podSpecOf, withoutRepeats } from '../objects.js';
+import { belongsTo } from '../record/application.js';
+import type { History } from '../record/history.js';
+import { entriesOf, imagesIn } from '../record/members.js';
 import {
   contentOf,
-  type Entry,
-  entryOf,
   isPending,
-  type Kept,
   lastGood,
   positionOf,
   type ReleaseRecord,
   recordsInEffect,
   releasesAfter,
-} from './record.js';
-import { lastAppliedOf, snapshotOf } from './snapshot.js';
-
-/** What an application consists of now. */
-export interface Members {
-  readonly objects: readonly Live[];
-  readonly kept: readonly (Live & Kept)[];
-}
-
-/** Reads the objects that the records name, and that still belong to the application. */
-export async function readMembers(session: Session, { application, records }: History): Promise<Members> {
-  const inEffect = recordsInEffect(records);
-  const named = withoutRepeats(inEffect.flatMap(({ objects, kept }) => [...objects, ...kept]));
-  // A forged record could name a claim as another kind, or one object a second time under a namespace that it does not have.
-  const isGenuine = ({ type, namespace, live }: Live) => live.kind === type.kind && live.metadata.namespace === namespace;
-  const existing = (await readAll(session, named)).filter((object) => belongsTo(object.live, application) && isGenuine(object));
-
-  const keptNames = records.at(-1)?.kept ?? [];
-  return {
-    objects: existing.filter((object) => findSame(keptNames, object) === undefined),
-    kept: existing.flatMap((object) => {
-      const kept = findSame(keptNames, object);
-      return kept === undefined ? [] : { ...object, isNeededByClaim: kept.isNeededByClaim === true };
-    }),
-  };
-}
-
-export function entriesOf(objects: readonly (Named & { readonly live: KubernetesObject })[]): readonly Entry[] {
-  return objects.map((object) => entryOf(object, snapshotOf(object, object.live)));
-}
-
-export function imagesIn(entries: readonly Entry[]): readonly string[] {
-  return [...new Set(entries.flatMap((entry) => imagesOf(entry, contentOf(entry))))].filter(
-    (image) => !/[\s\p{Cc}]/u.test(image),
-  );
-}
+} from '../record/record.js';
+import { lastAppliedOf } from '../record/snapshot.js';
+import type { Live } from '../session.js';
+import { readinessOf } from '../wait/readiness.js';
+import { changesRecord } from './changes.js';
 
 /**
  * Whether two versions are those of one release. Scaling, a restart or a rotated password make no new release, because a
@@ -93,7 +57,7 @@ export function recordWhatIsFound(history: History, objects: readonly Live[], no
     created: [],
     answered: [],
   };
-  if (record.returnsTo !== undefined) withdraw(history, releasesAfter(records, record.returnsTo));
+  if (record.returnsTo !== undefined) history.withdraw(releasesAfter(records, record.returnsTo));
   history.add(record);
 }
 
@@ -122,8 +86,4 @@ function returnedPosition(records: readonly ReleaseRecord[], workloads: readonly
     );
   const match = records.findLast((record) => record.result === 'good' && hasSamePods(record));
   return match === undefined || match === lastGood(records) ? undefined : positionOf(match);
-}
-
-export function withdraw(history: History, records: readonly ReleaseRecord[]): void {
-  for (const record of records) history.add({ ...record, result: 'withdrawn' });
 }
