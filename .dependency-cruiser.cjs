@@ -46,13 +46,13 @@ const directoryLayers = {
     ['kubelet-client', 'request-options'],
     ['auth'],
     ['admission', 'aggregation', 'audit', 'bootstrap', 'crd'],
-    ['discovery', 'flow-control', 'listener', 'metrics', 'registry'],
+    ['discovery', 'flow-control', 'listener', 'metrics', 'migrations', 'registry'],
     ['component-statuses', 'subresources', 'watch'],
     ['serving'],
     ['wiring'],
   ],
 
-  backup: [['access', 'archive'], ['locations'], ['room', 'schedule-state'], ['create', 'restore'], ['schedule']],
+  backup: [['archive'], ['access'], ['locations'], ['room', 'schedule-state'], ['create', 'restore'], ['schedule']],
 
   bench: [['support'], ['fuzz', 'servers'], ['comparisons'], ['benchmarks', 'conformance']],
 
@@ -64,7 +64,7 @@ const directoryLayers = {
 
   'cluster-sim': [['faults'], ['checks'], ['workload']],
 
-  deploy: [['input', 'wait'], ['plan'], ['run', 'site']],
+  deploy: [['input', 'record', 'wait'], ['plan'], ['site'], ['run']],
 
   machine: [
     ['config', 'distribution', 'waiting'],
@@ -75,6 +75,7 @@ const directoryLayers = {
     ['settings'],
     ['follow', 'remote'],
     ['commands'],
+    ['secure'],
   ],
 
   'machine/commands': [
@@ -96,7 +97,7 @@ const directoryLayers = {
 
   dns: [['wire'], ['cluster', 'forward', 'server'], ['custom']],
 
-  e2e: [['harness'], ['repetition', 'systemd'], ['soak']],
+  e2e: [['harness'], ['repetition', 'systemd', 'workloads'], ['soak']],
 
   gateway: [
     ['forward'],

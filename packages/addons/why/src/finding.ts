@@ -117,3 +117,13 @@ export function refInSameNamespace(
 export function refKey({ kind, namespace, name }: ObjectRef): string {
   return namespace === undefined ? `${kind} ${name}` : `${kind} ${namespace}/${name}`;
 }
+
+/** Something that does no harm yet, but will if it is left alone. */
+export interface Warning {
+  /** A machine-readable name, such as `StoreQuota`. */
+  readonly reason: string;
+  /** What it is about, where several warnings can have one reason. Unlike the cause, it stays the same while the warning lasts. */
+  readonly subject?: string;
+  readonly cause: string;
+  readonly fix: string;
+}

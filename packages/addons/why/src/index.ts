@@ -4,7 +4,7 @@ import { analysers } from './analysers.js';
 import { type ReportOutput, renderReport } from './render.js';
 import { diagnose } from './report.js';
 
-export type { Finding, Fix, ObjectRef } from './finding.js';
+export type { Finding, Fix, ObjectRef, Warning } from './finding.js';
 export { type HostProblems, withHostProblems } from './host-problems.js';
 export { type BackupSchedule, backupScheduleOf } from './infrastructure/backup.js';
 export type { NodePlacement } from './placement.js';
@@ -17,7 +17,7 @@ export {
   diagnoseStoreLearners,
   type Report,
 } from './report.js';
-export { diskWarnings, type Warning } from './warnings.js';
+export { diskWarnings } from './warnings.js';
 
 /** The kinds that have an analyser of their own, by plural. */
 export const explainedKinds: readonly string[] = analysers.map(({ type }) => type.plural);

@@ -1,8 +1,8 @@
+import type { Warning } from './finding.js';
 import { type Finding, refKey } from './finding.js';
 import type { NodePlacement } from './placement.js';
 import type { Report } from './report.js';
 import { listText } from './text.js';
-import type { Warning } from './warnings.js';
 
 /** Lines of text, and tables whose rows have the same columns. */
 export type ReportOutput = readonly (string | readonly Readonly<Record<string, string>>[])[];

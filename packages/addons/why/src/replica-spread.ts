@@ -17,11 +17,11 @@ import {
   resourceTypes,
   untoleratedTaint,
 } from '@flotilla/api';
+import type { Warning } from './finding.js';
 import { routeTypes } from './kinds/route.js';
 import { settledPlacementSeconds } from './limits.js';
 import { kubectlOn } from './text.js';
 import { secondsSince, type View } from './view.js';
-import type { Warning } from './warnings.js';
 import { ownedBy } from './workloads.js';
 
 /**

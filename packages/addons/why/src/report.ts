@@ -4,6 +4,7 @@ import type { ApiClient } from '@flotilla/client';
 import { analyseCluster, analyseInfrastructure, analyseObject, analysers } from './analysers.js';
 import { analyseConnection } from './connection.js';
 import { downServices } from './down-services.js';
+import type { Warning } from './finding.js';
 import { type Analysis, type Finding, group, type ObjectRef, refOf } from './finding.js';
 import { ineffectiveRuleWarnings } from './ineffective-rules.js';
 import { learnerProblems, storeQuorumProblems } from './infrastructure/store.js';
@@ -17,7 +18,7 @@ import { taintWarnings } from './tainted-nodes.js';
 import { count } from './text.js';
 import { undrainedPodWarnings } from './undrained-pods.js';
 import type { View } from './view.js';
-import { clusterWarnings, type Warning } from './warnings.js';
+import { clusterWarnings } from './warnings.js';
 
 /** What `flotilla why -o json` prints and the dashboard renders. */
 export interface Report extends Analysis {

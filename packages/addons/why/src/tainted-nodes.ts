@@ -1,11 +1,11 @@
 import { matchesRequiredNodes, type Node, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
+import type { Warning } from './finding.js';
 import { refKey, refOf } from './finding.js';
 import { canReach, volumesOf } from './infrastructure/volume.js';
 import type { ReplicatedWorkload } from './kinds/workload.js';
 import { lastingObstaclesOn, schedulableFix, taintText } from './pods/taints.js';
 import { listText } from './text.js';
 import type { View } from './view.js';
-import type { Warning } from './warnings.js';
 import { controllerOf, workloadOf } from './workloads.js';
 
 /** Warns of workloads that run only because they were scheduled before their nodes were tainted. */

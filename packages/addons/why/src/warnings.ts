@@ -8,6 +8,7 @@ import {
   resourceTypes,
   unfinishedOperationsIn,
 } from '@flotilla/api';
+import type { Warning } from './finding.js';
 import { alertWarnings } from './infrastructure/alerts.js';
 import { avoidanceWarnings } from './infrastructure/avoided-nodes.js';
 import { backupScheduleOf } from './infrastructure/backup.js';
@@ -24,16 +25,6 @@ import { backupAgeDaysMax, warnAboveFraction } from './limits.js';
 import { removedSwitchWarnings } from './removed-switches.js';
 import { listText } from './text.js';
 import { conditionOf, type Disk, secondsSince, type View } from './view.js';
-
-/** Something that does no harm yet, but will if it is left alone. */
-export interface Warning {
-  /** A machine-readable name, such as `StoreQuota`. */
-  readonly reason: string;
-  /** What it is about, where several warnings can have one reason. Unlike the cause, it stays the same while the warning lasts. */
-  readonly subject?: string;
-  readonly cause: string;
-  readonly fix: string;
-}
 
 const daySeconds = 86_400;
 

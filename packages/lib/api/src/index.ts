@@ -267,7 +267,6 @@ export { applyPatch, applyPatchType, type PatchType, patchTypes } from './patch/
 export { jsonMergePatch } from './patch/json-merge-patch.js';
 export { threeWayPatch } from './patch/three-way-patch.js';
 export { podSecurityViolations, violationDetails, violationReasons } from './pod-security/evaluate.js';
-export type { PodParts } from './pod-security/fields.js';
 export {
   compareLevels,
   type LevelVersion,
@@ -277,11 +276,12 @@ export {
   sameLevelVersion,
 } from './pod-security/level.js';
 export type { Violation } from './pod-security/messages.js';
+export type { PodParts } from './pod-templates.js';
+export { podPartsOf, podSpecPath, podTemplateResources } from './pod-templates.js';
 export { claimNameOf, claimNamesOf } from './pods/claim-names.js';
 export { defaultPodTemplate } from './pods/default-pod-spec.js';
 export { isMirror, mirrorAnnotation } from './pods/mirror.js';
 export { type Amounts, addAmounts, podAmounts } from './pods/pod-amounts.js';
-export { podPartsOf, podSpecPath, podTemplateResources } from './pods/pod-templates.js';
 export {
   deviceClassFor,
   deviceKeyOf,

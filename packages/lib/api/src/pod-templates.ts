@@ -1,4 +1,5 @@
-import type { PodParts } from '../pod-security/fields.js';
+import type { ObjectMeta, PodSpec } from './generated/types.js';
+import type { Draft } from './objects.js';
 
 interface Templated {
   readonly template?: PodParts;
@@ -40,4 +41,10 @@ export function podPartsOf(storagePath: string, object: object | undefined): Pod
 export function podSpecPath(storagePath: string): string {
   const place = templatePlaces[storagePath];
   return place === undefined ? 'spec' : `${place.path}.spec`;
+}
+
+/** A pod or a pod template. */
+export interface PodParts {
+  readonly metadata?: Draft<ObjectMeta> | undefined;
+  readonly spec?: Draft<PodSpec> | undefined;
 }

@@ -38,6 +38,7 @@ export { restoreSteps } from './commands/restore/restore.js';
 export { replaceNode } from './commands/retire/replace.js';
 export { retireNode } from './commands/retire/retire.js';
 export { dryRunReport } from './commands/shared/dry-run.js';
+export { joinVersionCheck, machineVersions, upgradeOrderCheck } from './commands/shared/machine-versions.js';
 export { outageWarning } from './commands/shared/outage.js';
 export { runOperation, runSteps } from './commands/shared/run-operation.js';
 export { machineProblem, startMachine } from './commands/start/start.js';
@@ -45,7 +46,6 @@ export { leftOutMember } from './commands/store-repair/left-out-member.js';
 export { recoverStore } from './commands/store-repair/recover.js';
 export { rejoinStore } from './commands/store-repair/rejoin.js';
 export { upgradeFindings } from './commands/upgrade/findings.js';
-export { joinVersionCheck, machineVersions, upgradeOrderCheck } from './commands/upgrade/machine-versions.js';
 export { pendingReleaseNotes } from './commands/upgrade/release-notes.js';
 export { upgradeSteps } from './commands/upgrade/upgrade.js';
 export { createUserSteps, listUsers, resumeUserSteps, revokeUserSteps } from './commands/users/users.js';
@@ -95,11 +95,11 @@ export { rebootReason } from './local/reboot-due.js';
 export { startService } from './local/service.js';
 export { stopCluster } from './local/stop-cluster.js';
 export { waitForWireguard } from './local/wireguard-start.js';
+export type { Check } from './preflight/check.js';
 export { chooseCidrs } from './preflight/cidr-checks.js';
 export { clockCheck } from './preflight/clock-check.js';
 export { firewallCheck } from './preflight/firewall-check.js';
 export {
-  type Check,
   checkLine,
   type FailedCheck,
   failedChecks,

@@ -3,7 +3,12 @@ import { hopsOf, publicHostOf, schemeOf } from '../forward/headers.js';
 import { LocalReply } from '../forward/local-reply.js';
 import { acmeChallengePrefix } from '../forward/paths.js';
 import { certifiedHostsMax } from '../limits.js';
-import type { Rule } from '../routing/rule.js';
+
+/** What the redirect needs of a routing rule. */
+interface RedirectingRule {
+  readonly host: string;
+  readonly action: { readonly httpsRedirect?: { readonly listsHost: boolean } | undefined };
+}
 
 export interface HttpsRedirectsDeps {
   /** The host or wildcard for which the HTTPS port serves a certificate that is valid for this host. */
@@ -34,7 +39,7 @@ export class HttpsRedirects {
    * Redirects a request for a host that has its own certificate. An expired one counts, or a missed renewal would expose passwords.
    * @throws LocalReply
    */
-  checkDefault(request: IncomingMessage, rule: Rule, host: string): void {
+  checkDefault(request: IncomingMessage, rule: RedirectingRule, host: string): void {
     const { httpsRedirect } = rule.action;
     if (httpsRedirect === undefined || schemeOf(request) === 'https') return;
     const name = this.#certifiedName(host);

@@ -1,4 +1,5 @@
-import { type Offense, type PodParts, settingsIn, type Value } from './fields.js';
+import type { PodParts } from '../pod-templates.js';
+import { type Offense, settingsIn, type Value } from './fields.js';
 import type { LevelVersion } from './level.js';
 import { describeOffenses, type Topic, type Violation } from './messages.js';
 import { type Restriction, restrictions } from './standards.js';

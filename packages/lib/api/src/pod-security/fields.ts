@@ -1,12 +1,7 @@
-import type { Container, ObjectMeta, PodSecurityContext, PodSpec, SecurityContext, Volume } from '../generated/types.js';
+import type { Container, PodSecurityContext, PodSpec, SecurityContext, Volume } from '../generated/types.js';
 import type { Draft } from '../objects.js';
+import type { PodParts } from '../pod-templates.js';
 import { containersWithPaths } from '../pods/visit-containers.js';
-
-/** A pod or a pod template. */
-export interface PodParts {
-  readonly metadata?: Draft<ObjectMeta> | undefined;
-  readonly spec?: Draft<PodSpec> | undefined;
-}
 
 /** `undefined` means that the field is not set. */
 export type Value = string | number | boolean | undefined;

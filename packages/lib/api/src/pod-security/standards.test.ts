@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import type { PodParts } from '../pod-templates.js';
 import { podSecurityViolations, violationDetails } from './evaluate.js';
-import type { PodParts } from './fields.js';
 import type { LevelVersion, PodSecurityLevel } from './level.js';
 
 const hardened = {

@@ -1,5 +1,5 @@
 import { isRecord } from '../json.js';
-import { podSpecPath, podTemplateResources } from '../pods/pod-templates.js';
+import { podSpecPath, podTemplateResources } from '../pod-templates.js';
 import { cidrAmbiguity, ipAmbiguity } from './strict-ip.js';
 
 /** An IP or CIDR field that predates strict IP validation. */

@@ -1,11 +1,13 @@
 import { basename, dirname, join } from 'node:path';
 import { type BackupVolume, backupAnnotations, claimNameOf, type MountReport, type Pod, podIsTerminal } from '@flotilla/api';
+import type { Clock } from '@flotilla/base';
 import { errorMessage, ignoreCodes, sleepUnlessAborted } from '@flotilla/base';
 import { readMounts, volumeAccess } from '@flotilla/runtimes';
 import { podUid } from '../pod-model/pod-state.js';
-import type { SourcedVolume } from '../volumes/claims.js';
+import type { ClaimedVolumes, SourcedVolume } from '../volumes/claims.js';
 import { isReadOnly } from '../volumes/container-mounts.js';
 import { targetPathOf } from '../volumes/csi/volume-data.js';
+import type { HostPathRules } from '../volumes/host-paths.js';
 import { contains, HostPaths } from '../volumes/host-paths.js';
 import { pluginDir } from '../volumes/plugins/index.js';
 import { local } from '../volumes/plugins/local.js';
@@ -13,9 +15,15 @@ import { nfs } from '../volumes/plugins/nfs.js';
 import { hasData } from '../volumes/volume-content.js';
 import type { BackupHold } from './backup-holds.js';
 import { heartbeatMs } from './limits.js';
-import type { VolumeBackupDeps } from './node-volumes.js';
 
-type Deps = Pick<VolumeBackupDeps, 'rootDir' | 'hostPaths' | 'claims' | 'pods' | 'clock'>;
+export interface MountDeps {
+  readonly rootDir: string;
+  readonly hostPaths?: HostPathRules | undefined;
+  readonly claims: Pick<ClaimedVolumes, 'locals' | 'known'>;
+  readonly clock: Clock;
+  /** @returns undefined until the kubelet has listed its pods */
+  pods(): readonly Pod[] | undefined;
+}
 
 /** Where a pod of this node has a claim's files. */
 export interface ClaimMount {
@@ -34,7 +42,7 @@ const systemDirectory =
 const systemTree = /^\/(?:proc|sys|dev(?!\/shm\/)|(?:var\/)?run|var\/lib\/kubelet|var\/log\/(?:pods|containers))(?:\/|$)/;
 
 /** The mounts of a claim, in the order of their pods' creation, except those of pods that are stopping. */
-export async function mountsOf(deps: Deps, { claim }: BackupVolume): Promise<readonly ClaimMount[]> {
+export async function mountsOf(deps: MountDeps, { claim }: BackupVolume): Promise<readonly ClaimMount[]> {
   const pods = (deps.pods() ?? []).filter((pod) => pod.metadata.namespace === claim?.namespace && isStaying(pod));
   pods.sort((a, b) => String(a.metadata.creationTimestamp).localeCompare(String(b.metadata.creationTimestamp)));
   const podsDir = join(await realPathOf(deps.rootDir), 'pods');
@@ -64,7 +72,7 @@ function mountPointOf(podDir: string, source: SourcedVolume): string {
   return join(pluginDir(podDir, source.nfs === undefined ? local : nfs), source.name);
 }
 
-async function hostDirectoryOf({ rootDir, hostPaths: rules }: Deps, source: SourcedVolume): Promise<string | undefined> {
+async function hostDirectoryOf({ rootDir, hostPaths: rules }: MountDeps, source: SourcedVolume): Promise<string | undefined> {
   const given = (source.hostPath ?? source.local)?.path;
   if (given === undefined) return undefined;
 
@@ -79,7 +87,7 @@ async function hostDirectoryOf({ rootDir, hostPaths: rules }: Deps, source: Sour
 }
 
 /** @throws Error if the mount hangs, or is nothing that a backup may read and a restore may write */
-export async function usableDirectory({ rootDir }: Deps, { source, path }: ClaimMount): Promise<string> {
+export async function usableDirectory({ rootDir }: MountDeps, { source, path }: ClaimMount): Promise<string> {
   const exclude = `exclude the claim with the annotation ${backupAnnotations.copy}=never`;
   if (source.hostPath !== undefined) {
     if (systemTree.test(source.hostPath.path) || (await isOfMachine(await realPathOf(path), rootDir)))
@@ -110,7 +118,7 @@ function isOfSystem(path: string): boolean {
   return systemDirectory.test(path) || systemTree.test(path);
 }
 
-export async function inspectMount(deps: Deps, volume: BackupVolume): Promise<MountReport> {
+export async function inspectMount(deps: MountDeps, volume: BackupVolume): Promise<MountReport> {
   try {
     const [mount] = await mountsOf(deps, volume);
     if (mount === undefined) return { state: 'unmounted' };
@@ -123,7 +131,7 @@ export async function inspectMount(deps: Deps, volume: BackupVolume): Promise<Mo
 }
 
 /** @throws Error if there is none */
-export async function writableMountOf(deps: Deps, volume: BackupVolume): Promise<ClaimMount> {
+export async function writableMountOf(deps: MountDeps, volume: BackupVolume): Promise<ClaimMount> {
   const mounts = await mountsOf(deps, volume);
   const mount = mounts.find(({ source }) => !isReadOnly(source)) ?? mounts.find(({ endsWithPod }) => !endsWithPod);
   if (mount === undefined) throw new Error('no pod on this node mounts it for writing; start one that does');
@@ -131,12 +139,12 @@ export async function writableMountOf(deps: Deps, volume: BackupVolume): Promise
 }
 
 /** Whether the mount's pod is stopping. A process that still used the mount would keep it from being unmounted. */
-export function isEnding(deps: Deps, { pod, endsWithPod }: ClaimMount): boolean {
+export function isEnding(deps: MountDeps, { pod, endsWithPod }: ClaimMount): boolean {
   return endsWithPod && !deps.pods()?.some((current) => podUid(current) === podUid(pod) && isStaying(current));
 }
 
 /** Fails a copy if a pod stops whose mount it reads. The copy would delay that pod's successor, or find an empty directory. */
-export async function whileMounted(deps: Deps, { volumes, aborter }: BackupHold, copy: () => Promise<void>): Promise<void> {
+export async function whileMounted(deps: MountDeps, { volumes, aborter }: BackupHold, copy: () => Promise<void>): Promise<void> {
   const mounts: ClaimMount[] = [];
   for (const volume of volumes) if (volume.method !== undefined) mounts.push(...(await mountsOf(deps, volume)).slice(0, 1));
   if (mounts.length === 0) return copy();

@@ -3,24 +3,18 @@ import type { BackupVolume, Pod } from '@flotilla/api';
 import { ignoreCodes, type Logger } from '@flotilla/base';
 import { volumeAccess } from '@flotilla/runtimes';
 import type { Threshold } from '../configuration/eviction-thresholds.js';
-import type { ClaimedVolumes } from '../volumes/claims.js';
-import { type HostPathRules, HostPaths } from '../volumes/host-paths.js';
+import { HostPaths } from '../volumes/host-paths.js';
 import { type BackupHolds, writesTo } from './backup-holds.js';
-import { mountsOf, usableDirectory } from './claim-mounts.js';
+import { type MountDeps, mountsOf, usableDirectory } from './claim-mounts.js';
 import type { QuiesceDeps } from './quiesce.js';
 
-export interface VolumeBackupDeps extends QuiesceDeps {
-  readonly rootDir: string;
+export interface VolumeBackupDeps extends QuiesceDeps, MountDeps {
   /** Where loaded images are stored, if not on the disk of `rootDir`. */
   readonly imageDir?: string;
-  readonly hostPaths?: HostPathRules | undefined;
   readonly holds: BackupHolds;
-  readonly claims: Pick<ClaimedVolumes, 'locals' | 'known'>;
   readonly log: Logger;
   /** A staged copy keeps clear of these. */
   readonly thresholds: readonly Threshold[];
-  /** @returns undefined until the kubelet has listed its pods */
-  pods(): readonly Pod[] | undefined;
 }
 
 /**

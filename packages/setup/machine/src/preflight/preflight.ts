@@ -13,6 +13,7 @@ import {
 import { ConfigError } from '@flotilla/process';
 import { automaticRuntime, ControlClient, installCommand, isInstalled, isRoot, namespacesProblem } from '@flotilla/supervisor';
 import { ipv6Problem } from '@flotilla/system';
+import type { Check } from './check.js';
 import { cidrProblem } from './cidr-checks.js';
 import { confinementChecks } from './confinement-checks.js';
 import { ownersFilesInStore } from './owners-files.js';
@@ -23,13 +24,6 @@ import { wireguardProblem } from './wireguard-checks.js';
  * A preflight check. It has kubeadm's name, so that `--ignore-preflight-errors` in existing scripts
  * works.
  */
-export interface Check {
-  readonly name: string;
-  /** Whether a failure is only a warning. */
-  readonly warning?: boolean;
-  /** @returns the problem and how to fix it, or undefined if the check passes */
-  problem(): string | undefined | Promise<string | undefined>;
-}
 
 /** A valid node name: a DNS subdomain. */
 const nodeName = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/;

@@ -15,7 +15,7 @@ import { systemClock } from '@flotilla/process';
 import { connectTcp } from '@flotilla/system';
 import { Agent, request } from 'undici';
 import { discoveryTimeoutMs } from '../waiting/limits.js';
-import type { Check } from './preflight.js';
+import type { Check } from './check.js';
 
 /**
  * The checks for a control plane whose store runs elsewhere.

@@ -4,7 +4,7 @@ import { connect, withClient } from '../../cluster/api-clients.js';
 import { parseSettingsData } from '../../cluster/publish-cluster-config.js';
 import { downloadSignedConfig } from '../../cluster/signed-config.js';
 import { type ClusterInfo, parseClusterInfo } from '../../config/tokens/cluster-info.js';
-import { refuseOldControlPlane } from '../upgrade/machine-versions.js';
+import { refuseOldControlPlane } from '../shared/machine-versions.js';
 
 interface JoiningConfig {
   readonly settings: ClusterSettings;

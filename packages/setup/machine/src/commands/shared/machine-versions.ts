@@ -15,12 +15,12 @@ import {
 import { flotillaVersion, flotillaVersionIn, isOlderVersion, kubernetesVersion, unnumberedVersion } from '@flotilla/process';
 import { connect, withClient } from '../../cluster/api-clients.js';
 import { knownApiServers } from '../../local/known-api-servers.js';
-import type { Check } from '../../preflight/preflight.js';
+import { isTooOld, tooOldError } from '../../local/oldest-release.js';
+import type { Check } from '../../preflight/check.js';
 import { getFromStore } from '../../preflight/store-checks.js';
 import { nodeWaitMs } from '../../waiting/limits.js';
 import { waitFor } from '../../waiting/wait-for.js';
-import { isTooOld, tooOldError } from './oldest-release.js';
-import { type MachineVersion, machinesToUpgradeFirst, roles } from './order.js';
+import { type MachineVersion, machinesToUpgradeFirst, roles } from './upgrade-order.js';
 
 /** The machines that this one can see, in the order in which they are upgraded. Only a control plane sees the store hosts. */
 export async function machineVersions(state: StateDir, machine: Machine): Promise<readonly MachineVersion[]> {

@@ -3,9 +3,9 @@ import { ClusterJournal, type Context, printPlan, runController } from '@flotill
 import { progressPrinter, systemClock } from '@flotilla/process';
 import { connectAsAdmin, withClient } from '../../cluster/api-clients.js';
 import { machineJournal } from '../../local/journal.js';
+import { refuseOldProcesses } from '../../local/oldest-release.js';
 import { controllerOf, type NamedStep, type Operation, type RunOptions } from '../../local/operation.js';
 import { refuseStopped } from '../../local/preconditions.js';
-import { refuseOldProcesses } from '../upgrade/oldest-release.js';
 
 /**
  * Runs an operation on this machine, whether or not an earlier run has left it unfinished.

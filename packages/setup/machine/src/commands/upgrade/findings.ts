@@ -2,11 +2,11 @@ import { errorMessage } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { openCluster, type SavedCluster, type StateDir } from '@flotilla/cluster';
 import { flotillaVersion } from '@flotilla/process';
-import type { Check } from '../../preflight/preflight.js';
+import { refuseOldProcesses } from '../../local/oldest-release.js';
+import type { Check } from '../../preflight/check.js';
 import type { LoadDaemon } from '../../settings/check-values.js';
 import { upgradeChecks } from './checks/all-checks.js';
 import type { UpgradeCheck, UpgradeFinding, UpgradeSite } from './checks/check.js';
-import { refuseOldProcesses } from './oldest-release.js';
 
 const apiTimeoutMs = 15_000;
 

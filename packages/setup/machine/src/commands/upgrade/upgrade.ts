@@ -27,10 +27,10 @@ import { startService, stopService } from '../../local/service.js';
 import { sendReport } from '../../settings/report.js';
 import { nodeWaitMs } from '../../waiting/limits.js';
 import { waitFor } from '../../waiting/wait-for.js';
+import { waitForReportedVersion } from '../shared/machine-versions.js';
 import { outageWarning } from '../shared/outage.js';
 import { withCurrentAddons } from './follow-addon-settings.js';
 import { withHeartbeats } from './heartbeats.js';
-import { waitForReportedVersion } from './machine-versions.js';
 
 /** Restarts this machine's daemons with the installed version. */
 export function upgradeSteps(state: StateDir, saved: SavedCluster, print: Print, savesSnapshot = true): readonly NamedStep[] {

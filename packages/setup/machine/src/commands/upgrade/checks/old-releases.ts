@@ -1,6 +1,6 @@
 import { containersWithoutEngine, runningLogKeeper } from '@flotilla/runtimes/builtin';
-import { machineVersions } from '../machine-versions.js';
-import { isTooOld, oldestRelease } from '../oldest-release.js';
+import { isTooOld, oldestRelease } from '../../../local/oldest-release.js';
+import { machineVersions } from '../../shared/machine-versions.js';
 import type { UpgradeCheck, UpgradeFinding } from './check.js';
 
 /** A machine that is off counts too, because it would run beside this release when it returns. */
