@@ -1,3 +1,5 @@
+// @test bundle
+
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';

@@ -1,4 +1,5 @@
 // @test tier=release cluster=large timeout=60m
+// @test reads=packages/docs/operate,packages/docs/repair,packages/docs/security
 
 import assert from 'node:assert/strict';
 import { cpSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,5 @@
 // @test tier=release cluster=large timeout=20m
+// @test reads=packages/docs/operate,packages/docs/repair,packages/docs/security
 
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';

@@ -1,3 +1,5 @@
+// @test bundle
+
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { kinds, settingsAnnotations } from '@flotilla/api';
