@@ -22,8 +22,8 @@ import {
   refuseOthersObjects,
 } from './record/application.js';
 import { History } from './record/history.js';
-import { type Members, readMembers } from './record/members.js';
-import { contentOf, lastGood, positionOf } from './record/record.js';
+import { imagesIn, type Members, readMembers } from './record/members.js';
+import { contentOf, isPending, lastGood, positionOf } from './record/record.js';
 import { lastAppliedOf } from './record/snapshot.js';
 import type { RunOptions } from './run/after-failure.js';
 import { carryOut } from './run/carry-out.js';
@@ -76,7 +76,12 @@ export async function release(options: ReleaseOptions): Promise<boolean> {
 
     const found = await outlasting(session, () => survey(session, targets, options));
     const { records, newest } = found.history;
-    const releases = records.map(({ number, result, images }) => ({ number, isGood: result === 'good', images }));
+    const releases = records.map(({ number, result, objects }) => ({
+      number,
+      isGood: result === 'good',
+      // An install hook keeps the first build for ever.
+      images: imagesIn(objects.filter((entry) => findSame(found.skippedHooks, entry) === undefined)),
+    }));
     const history = { sources: newest?.imageSources ?? {}, releases };
     const objects = found.targets.map(({ object }) => object);
     const images = await outlasting(session, () => options.planImages({ client, objects, history, signal: session.signal }));
@@ -207,6 +212,7 @@ async function planChange(session: Locked, found: Survey, images: ImagePlan, opt
   else if (options.prunes === undefined && removed.length > 0) await confirmRemoval(session, removed, options);
 
   const good = lastGood(history.records);
+  const hasNewSource = Object.entries(images.sources).some(([reference, source]) => newest?.imageSources[reference] !== source);
   return {
     history,
     steps: plan.steps,
@@ -215,12 +221,12 @@ async function planChange(session: Locked, found: Survey, images: ImagePlan, opt
     disowned: keepsLeftovers ? left.removable : [],
     others: [...found.skipped, ...(isWhole ? [] : absent.objects)],
     origin: 'release',
-    // Files that change nothing after a failed release are the last good release again.
-    returnsTo: !differs && newest?.result === 'undone' && good !== undefined ? positionOf(good) : undefined,
+    // Files that change nothing are the last good release again.
+    returnsTo: !differs && !isPending(newest) && good !== undefined ? positionOf(good) : undefined,
     withdraws: [],
     commit: options.commit,
     imageSources: images.sources,
-    isRecorded: differs || (history.isReadable && (newest?.result !== 'good' || !equalJson(newest.imageSources, images.sources))),
+    isRecorded: differs || (history.isReadable && (newest?.result !== 'good' || hasNewSource)),
   };
 }
 

@@ -306,6 +306,9 @@ describe('an application', { concurrency: true }, () => {
       await app.deploy([claim(), db('postgres'), web()], { ...shop, prunes: true }),
       /^threw.*deployment\/postgres would write to the claim data while deployment\/db still does/s,
     );
+    assert.match(await app.deploy([claim(), db('postgres'), web()], { ...shop, prunes: false }), /^threw.*still does/s);
+    assert.match(await app.deploy([db('postgres')]), /^threw.*still does/s);
+    await ok(app.deploy([workload('Deployment', 'worker', onClaim({ container: { args: ['work'] } }))], { isDryRun: true }));
   });
 });
 

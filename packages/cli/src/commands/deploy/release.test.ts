@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { Secret } from '@flotilla/api';
+import { ConnectionError } from '@flotilla/client';
 import { systemClock } from '@flotilla/process';
 import { eventually } from '@flotilla/testing';
 import {
@@ -13,6 +14,7 @@ import {
   Releases,
   readsSecret,
   secret,
+  service,
   stuck,
   useCluster,
   web,
@@ -371,6 +373,32 @@ describe('a release that is interrupted at a write, and repeated', { concurrency
       assert.match(await app.deploy(second), /^ok\nNothing to change/);
     });
   }
+});
+
+test('a release outlasts an outage of the API at each of its steps', async () => {
+  const app = await newNamespace();
+  const files = (version: string) => [
+    secret({ A: version }),
+    job(version),
+    web({ version: `web-${version}`, container: readsSecret }),
+    service('web', 'web', { type: 'NodePort' }),
+  ];
+  await ok(app.deploy([...files('done'), workload('Deployment', 'worker')], { app: 'shop' }));
+
+  // The requests that follow each line fail, and so does one of the plan.
+  let failuresLeft = 0;
+  let count = 0;
+  const onRequest = () => {
+    if (++count === 20 || failuresLeft-- > 0) throw new ConnectionError('https://api', false, new Error('connect ECONNREFUSED'));
+  };
+  const onLine = () => {
+    failuresLeft = 3;
+  };
+  assert.match(
+    await app.deploy(files('done2'), { app: 'shop', prunes: true, onRequest, onLine }),
+    /^ok.*deployment\/worker removed/s,
+  );
+  assert.deepEqual(await app.records(), ['1 good', '2 good']);
 });
 
 describe('the lock', { concurrency: true }, () => {

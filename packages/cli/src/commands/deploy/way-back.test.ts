@@ -88,6 +88,8 @@ describe('a failed release', { concurrency: true }, () => {
       /^failed.*To go back: +flotilla deploy -n \S+ --app deployment.web --rollback/s,
     );
     assert.equal(await app.image(), 'app:stuck');
+    const debugged = web({ version: 'stuck', container: { env: [{ name: 'DEBUG', value: '1' }] } }) as Deployment;
+    await app.request('PATCH', 'deployments/web', { spec: debugged.spec });
 
     assert.match(await app.deploy([web({ ...stuck, version: 'v4' })]), /^failed.*Put back: +secret\/app, deployment\/web/s);
     assert.deepEqual([await app.image(), await app.secretData()], ['app:v1', { A: '1' }]);
@@ -190,6 +192,17 @@ describe('a failed release', { concurrency: true }, () => {
 
     server.close();
     assert.match(await app.deploy(site('broken')), /^ok.*Not checked: whether http:\S+ answers/s);
+  });
+
+  test('is one whose site hangs, if that answered before', requires(isolatedNetwork), async (t) => {
+    const app = await newNamespace();
+    const server = createServer(async (_, response) => (await app.image()) === 'app:hangs' || response.end());
+    await once(server.listen(30_998, '127.0.0.1'), 'listening');
+    t.after(() => server.close());
+    const published = service('web', 'web', { type: 'NodePort', ports: [{ port: 80, nodePort: 30_998 }] });
+
+    await ok(app.deploy([web({ container: { ports: [{ containerPort: 80 }] } }), published]));
+    assert.match(await app.deploy([web({ version: 'hangs' })]), /^failed.*now gives no response.*Put back/s);
   });
 
   for (const [what, patch] of Object.entries({

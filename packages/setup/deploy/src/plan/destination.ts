@@ -67,7 +67,7 @@ export function releaseDestination(
 
   const good = lastGood(records);
   if (newest !== undefined && newest.result !== 'good' && (good !== undefined || newest.before?.length)) {
-    const entries = withoutRepeats([...pendingEntries(newest), ...entriesOf(members.objects)]).filter(
+    const entries = withoutRepeats([...pendingEntries(newest), ...entriesOf(members.objects), ...(good?.objects ?? [])]).filter(
       ({ content }) => content !== 'absent',
     );
     const title = `the return of ${application.name} from the failed release ${newest.number}`;

@@ -1,5 +1,5 @@
 import { equalJson, type KubernetesObject, type Persisted } from '@flotilla/api';
-import { findSame, isRestorable, isWorkload, kindOf, type Named, podSpecOf, withoutRepeats } from '../objects.js';
+import { findSame, imagesOf, isRestorable, isWorkload, kindOf, type Named, podSpecOf, withoutRepeats } from '../objects.js';
 import { belongsTo } from '../record/application.js';
 import type { History } from '../record/history.js';
 import { entriesOf, imagesIn } from '../record/members.js';
@@ -37,7 +37,7 @@ export function recordWhatIsFound(history: History, objects: readonly Live[], no
   const { records, newest } = history;
   const good = lastGood(records);
   const changed = objects.filter((object) => isRestorable(object) && isUnrecorded(history, object));
-  if (changed.length === 0) return;
+  if (changed.length === 0 || isStillPending(history, objects, changed)) return;
 
   const workloads = objects.filter(isWorkload);
   const isReady = changed.filter(isWorkload).every((workload) => readinessOf(workload, workload.live).state === 'ready');
@@ -55,10 +55,28 @@ export function recordWhatIsFound(history: History, objects: readonly Live[], no
     kept: newest?.kept ?? [],
     before: isReady ? undefined : withoutRepeats([...(isPending(newest) ? (newest?.before ?? []) : []), ...earlier]),
     created: [],
-    answered: [],
+    answered: isPending(newest) ? (newest?.answered ?? []) : [],
   };
   if (record.returnsTo !== undefined) history.withdraw(releasesAfter(records, record.returnsTo));
   history.add(record);
+}
+
+/**
+ * Edits by hand do not make a failed or interrupted release a good one. Only other images do, in all the workloads that it
+ * has changed, because then something else has released the application since.
+ */
+function isStillPending({ records, newest }: History, objects: readonly Live[], changed: readonly Live[]): boolean {
+  if (!isPending(newest) || newest?.origin === 'found') return false;
+
+  const knownImages = recordsInEffect(records).flatMap(({ images }) => images);
+  const released = changed.filter((object) => imagesOf(object, object.live).some((image) => !knownImages.includes(image)));
+  const isLeftChanged = (object: Live) => {
+    const earlier = findSame(newest?.before ?? [], object);
+    return earlier !== undefined && !equalJson(podSpecOf(object, contentOf(earlier)), podSpecOf(object, object.live));
+  };
+  return (
+    released.length === 0 || objects.some((object) => isWorkload(object) && isLeftChanged(object) && !released.includes(object))
+  );
 }
 
 function isUnrecorded({ records, application }: History, object: Live): boolean {

@@ -1,6 +1,13 @@
 /** Finds objects outside the files that would take the release's requests or share its data, as they do after a rename. */
 
-import { equalJson, ignoreNotFound, type KubernetesObject, resourceTypes } from '@flotilla/api';
+import {
+  equalJson,
+  ignoreNotFound,
+  imageRepository,
+  type KubernetesObject,
+  qualifiedImageName,
+  resourceTypes,
+} from '@flotilla/api';
 import {
   annotationOf,
   countAt,
@@ -12,6 +19,7 @@ import {
   listAt,
   type Named,
   nameIn,
+  podSpecOf,
   selectsPodsOf,
   textAt,
 } from '../objects.js';
@@ -73,7 +81,7 @@ export async function checkRivals(
             `${name(rival)}, which is not in the files, would take the requests for ${name(entrance)}. ${adviceFor(rival)}`,
         ),
     ),
-    ...(await sharedClaimProblems(session, steps, surroundings.removed)),
+    ...(await sharedClaimProblems(session, steps, surroundings)),
   ];
 }
 
@@ -143,16 +151,19 @@ function rulesOf(object: KubernetesObject): readonly { readonly match: unknown; 
 async function sharedClaimProblems(
   session: Session,
   steps: readonly Step[],
-  removed: readonly Live[],
+  { application, isWhole }: Surroundings,
 ): Promise<readonly string[]> {
   const claimsOf = (named: Named, object: KubernetesObject) =>
     isWorkload(named) ? writableClaimsOf(named, object).flatMap(({ claimName }) => claimName ?? []) : [];
 
   const problems: string[] = [];
-  for (const step of steps.filter(({ action }) => action === 'create')) {
-    for (const old of removed.filter(
-      ({ namespace, live }) => namespace === step.namespace && fieldAt(live, 'spec', 'replicas') === 1,
-    )) {
+  for (const step of steps.filter((one) => one.action === 'create' && claimsOf(one, one.object).length > 0)) {
+    const lists = await Promise.all(rivalTypes.map((type) => listLive(session, type, step.namespace)));
+    const outside = lists.flatMap((list) => list ?? []).filter((other) => findSame(steps, other) === undefined);
+    // A site and its worker may share a claim, but they run different commands.
+    const isPredecessor = (other: Live) =>
+      (isWhole && belongsTo(other.live, application)) || equalJson(programsOf(other, other.live), programsOf(step, step.object));
+    for (const old of outside.filter((other) => fieldAt(other.live, 'spec', 'replicas') === 1 && isPredecessor(other))) {
       const shared = claimsOf(step, step.object).filter((claim) => claimsOf(old, old.live).includes(claim));
       const claims = await readAll(
         session,
@@ -167,4 +178,12 @@ async function sharedClaimProblems(
     }
   }
   return problems;
+}
+
+function programsOf(named: Named, workload: KubernetesObject): unknown {
+  return listAt(podSpecOf(named, workload), 'containers').map((container) => [
+    imageRepository(qualifiedImageName(textAt(container, 'image') ?? '')),
+    listAt(container, 'command'),
+    listAt(container, 'args'),
+  ]);
 }

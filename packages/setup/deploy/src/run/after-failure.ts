@@ -71,7 +71,7 @@ export async function afterFailure(run: Run, error: unknown, { printError, keeps
 }
 
 /** What an earlier release has left running on a claim goes back only to that version, and not to the one before. */
-async function undo({ session, change, record, removed }: Run, before: readonly Entry[]): Promise<Undone> {
+async function undo({ session, change, record, follows, removed }: Run, before: readonly Entry[]): Promise<Undone> {
   session.print('\nPutting back what it changed.');
   const { history, steps } = change;
   const held = before.filter(({ isHeld }) => isHeld);
@@ -83,7 +83,11 @@ async function undo({ session, change, record, removed }: Run, before: readonly 
     steps,
     answered: record.answered,
   });
-  return { ...undone, remaining: withoutRepeats([...held, ...undone.remaining]) };
+
+  // If the state that was found does not work either, a rollback goes on to the release before it.
+  const isFoundBroken = follows?.origin === 'found' && undone.problems.length > 0;
+  const earlier = isFoundBroken ? (follows.before ?? []).map((entry) => ({ ...entry, isHeld: true })) : [];
+  return { ...undone, remaining: withoutRepeats([...held, ...earlier, ...undone.remaining]) };
 }
 
 function skippedIn({ change, written }: Run): readonly Step[] {

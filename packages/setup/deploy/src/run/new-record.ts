@@ -44,7 +44,7 @@ export async function newRecord(session: Session, change: Change): Promise<Relea
     kept: keptNames(change.kept),
     created: steps.filter(({ action }) => action === 'create').map(identityOf),
     before: isFirst ? undefined : before,
-    answered: [...new Set([...(isPending(newest) ? (newest?.answered ?? []) : []), ...answering])],
+    answered: [...new Set([...(isPending(newest) || newest?.origin === 'found' ? (newest?.answered ?? []) : []), ...answering])],
   };
 }
 

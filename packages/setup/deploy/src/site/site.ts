@@ -1,7 +1,7 @@
 import type { Ingress, Persisted, Service } from '@flotilla/api';
 import { sleep } from '@flotilla/base';
 import type { Finding } from '@flotilla/why';
-import { fieldAt, kindOf, listAt, type Named, nameIn, textAt } from '../objects.js';
+import { fieldAt, findSame, kindOf, listAt, type Named, nameIn, textAt } from '../objects.js';
 import type { Step } from '../plan/step.js';
 import { ignoreForbidden, inBatches, type Live, outlasting, readLive, type Session } from '../session.js';
 import { findingsOf, NotReadyError } from '../wait/problems.js';
@@ -116,7 +116,12 @@ export async function awaitSite(
   const verdicts = await inBatches(pages, ({ entry, page }) => {
     // A site without pods answers with an error, as its files have asked.
     const workloads = workloadsBehind(entry, objects);
-    const isStopped = workloads.some(({ object }) => fieldAt(object, 'spec', 'replicas') === 0);
+    const hasNoPods = (object: unknown) => fieldAt(object, 'spec', 'replicas') === 0;
+    const stopped = workloads.filter(({ object }) => hasNoPods(object));
+    const stopsNow = stopped.some(
+      (workload) => findSame(steps, workload)?.live !== undefined && !hasNoPods(findSame(steps, workload)?.live),
+    );
+    const isStopped = stopsNow || (stopped.length > 0 && stopped.length === workloads.length);
     return judgePage(session, entry, page, isStopped ? undefined : answered);
   });
 
