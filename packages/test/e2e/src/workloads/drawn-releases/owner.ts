@@ -138,7 +138,7 @@ export class Owner {
   }
 
   async #interrupt(): Promise<void> {
-    const shop = { ...this.#draw(), fault: pick(this.#random, [undefined, 'answers 500', 'wrong password'] as const) };
+    const shop = { ...this.#draw(), ...pick(this.#random, [{}, { fault: 'answers 500' }, { fault: 'wrong password' }] as const) };
     await this.#release(shop, pick(this.#random, interruptions));
     // The signal may arrive late.
     const { result } = await this.#newestRecord();
