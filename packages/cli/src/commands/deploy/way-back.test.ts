@@ -60,7 +60,7 @@ describe('a failed release', { concurrency: true }, () => {
     const output = await app.deploy([job('done'), ...changed, ...added, web(stuck)], shop);
     assert.match(
       output,
-      /^failed.*Error: deployment\/web failed.*Putting back.*\nPut back: +secret\/app, service\/web, cronjob\/nightly, deployment\/web, deployment\/worker, configmap\/new\n/s,
+      /^failed.*Error: deployment\/web failed.*Putting back.*\nPut back: +secret\/app, service\/web, cronjob\/nightly, deployment\/web\nRemoved again: +deployment\/worker, configmap\/new\n/s,
     );
     assert.match(output, /\nStays changed: +persistentvolumeclaim\/data, whatever job\/migrate did$/);
 

@@ -110,6 +110,7 @@ function summaryOf(run: Run, undone: Undone | undefined): Lines {
   return [
     row('Not applied', namesOf(session, skippedIn(run))),
     row('Put back', namesOf(session, undone?.restored ?? [])),
+    row('Removed again', namesOf(session, undone?.removed ?? [])),
     row('Stays changed', stays.map((object) => (isJob(object) ? `whatever ${name(object)} did` : name(object))).join(', ')),
     ...(undone?.held ?? []).map(
       (object) =>

@@ -27,6 +27,8 @@ interface Undoing {
 
 export interface Undone {
   readonly restored: readonly Named[];
+  /** What the release had created. */
+  readonly removed: readonly Named[];
   /** Workloads that keep running on their claims. */
   readonly held: readonly Named[];
   /** What still differs from the last good release, including `held`. */
@@ -89,6 +91,6 @@ export async function putBack(session: Session, { application, before, touched, 
   if (problems.length === 0 && held.length === 0 && hasChanged)
     await attempt(() => awaitSite(session, [...restoring, ...unchanged], answered));
 
-  const restored = [...written.keys(), ...removed];
-  return { restored, held, remaining: problems.length > 0 ? own : remaining, kept: leftovers.protected, problems };
+  const restored = [...written.keys()];
+  return { restored, removed, held, remaining: problems.length > 0 ? own : remaining, kept: leftovers.protected, problems };
 }
