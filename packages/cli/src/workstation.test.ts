@@ -58,6 +58,15 @@ test('a release for Linux is built, and create cluster uploads it with ssh', asy
     metadata: { name: 'vm1', labels: { 'node-role.kubernetes.io/control-plane': '' } },
     status: { conditions: [{ type: 'Ready', status: 'True' }] },
   };
+  // Answers the checks as a host without any problem does.
+  write(
+    'agent.cjs',
+    `const results = { sshClient: '', check: [], firewall: {}, listen: [], chooseCidrs: { podSubnet: '10.244.0.0/16', serviceSubnet: '10.96.0.0/16' } };
+    require('node:readline').createInterface({ input: process.stdin }).on('line', (line) => {
+      const { id, name } = JSON.parse(line);
+      console.log('flotilla-reply', JSON.stringify({ id, result: name === 'wallMs' ? Date.now() : results[name] }));
+    });`,
+  );
   // This ssh contacts no host.
   write(
     'bin/ssh',
@@ -66,6 +75,7 @@ test('a release for Linux is built, and create cluster uploads it with ssh', asy
     case $command in
       *'--only unpack'*) cat >uploaded ;;
       *'--only prepare'*) ;;
+      *check-host*) exec node agent.cjs ;;
       *'uname -m'*) echo aarch64 ;;
       *'command -v runc'*) echo runc ;;
       *'get nodes'*) echo '${JSON.stringify({ items: [node] })}' ;;

@@ -53,7 +53,13 @@ async function setUp(t: TestContext, { method = 'live', hasData = false, phase =
   const plane = { state, client, registry, saved: { cluster: { controlPlanes: [{ name: 'cp' }] } }, host: 'cp' } as never;
   const { reporter, warnings } = recordingReporter();
   return {
-    ...{ client, registry, state, calls, warnings, awaits, reopen: () => streamOf(backup) },
+    client,
+    registry,
+    state,
+    calls,
+    warnings,
+    awaits,
+    reopen: () => streamOf(backup),
     uploaded: () => client.kubeletRequests.flatMap(({ route, body }) => (route === 'append' ? String(body) : [])).join(),
     restore: (options = {}) =>
       restoreNamespace(plane, streamOf(backup), { namespace: 'shop', nodePairs: [], reporter, ...options }),
