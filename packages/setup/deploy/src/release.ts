@@ -29,6 +29,7 @@ import type { RunOptions } from './run/after-failure.js';
 import { carryOut } from './run/carry-out.js';
 import { type Change, hasWork } from './run/change.js';
 import { restartLines } from './run/failure.js';
+import { awaitRemovals } from './run/run-steps.js';
 import { type Locked, withSession } from './run/with-session.js';
 import { type Live, namesOf, outlasting, readAll, type Session } from './session.js';
 
@@ -120,12 +121,14 @@ async function missingNamespaces(
   return missing;
 }
 
-async function survey(session: Session, written: readonly Target[], { app, hasNewWorkloads }: ReleaseOptions): Promise<Survey> {
+async function survey(session: Session, written: readonly Target[], options: ReleaseOptions): Promise<Survey> {
+  const { app, hasNewWorkloads } = options;
   const existing = await readAll(session, written);
   const located = written.map((target) => ({ ...target, live: findSame(existing, target)?.live }));
   const application = chooseApplication(app, [...new Set([session.home, ...mainNamespaces(written)])], located);
   const history = await History.open(session, application);
   const members = await readMembers(session, history);
+  if (await awaitRemovals(session, members.objects)) return survey(session, written, options);
 
   if (app !== undefined) {
     refuseOthersObjects(session, application, located);

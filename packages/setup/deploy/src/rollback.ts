@@ -32,6 +32,7 @@ import { carryOut } from './run/carry-out.js';
 import { type Change, hasWork } from './run/change.js';
 import { isPendingValue } from './run/new-record.js';
 import { snapshotsOf } from './run/put-back.js';
+import { awaitRemovals } from './run/run-steps.js';
 import { type Locked, withSession } from './run/with-session.js';
 import { type Live, namesOf, outlasting, readAll, type Session } from './session.js';
 import { parseWorkloads, readWorkloads, redactSecretsOf } from './workload-list.js';
@@ -64,7 +65,8 @@ export async function rollBack(options: RollbackOptions, what?: string): Promise
     const situation = await outlasting(session, async (): Promise<Situation> => {
       const workloads = await readWorkloads(session, requests ?? []);
       const history = await History.open(session, found ?? chooseApplication(options.app, namespaces, workloads));
-      const members = await readMembers(session, history);
+      let members = await readMembers(session, history);
+      if (await awaitRemovals(session, members.objects)) members = await readMembers(session, history);
       await redactSecretsOf(session, withoutRepeats([...workloads, ...members.objects]));
       if (history.isReadable) recordWhatIsFound(history, members.objects, session.client.clock.wallMs());
 

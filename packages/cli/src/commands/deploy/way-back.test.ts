@@ -268,6 +268,23 @@ describe('a rollback', { concurrency: true }, () => {
     assert.deepEqual([await app.image(), (await app.pods('web')).length], ['app:v2', 2]);
   });
 
+  test('waits for a workload that an interrupted release has begun to remove', async () => {
+    const app = await newNamespace();
+    await ok(app.deploy([web(), workload('Deployment', 'worker')], shop));
+    await app.request('PATCH', 'deployments/worker', { metadata: { finalizers: ['example.com/slow'] } });
+    const aborter = new AbortController();
+    const release = app.deploy([web()], { ...shop, prunes: true, signal: aborter.signal });
+    await eventually(async () => (await app.names('deployments')) === 'web');
+    aborter.abort();
+    await release;
+
+    const onLine = (line: string) =>
+      line.includes('waiting until it is deleted') &&
+      app.request('PATCH', 'deployments/worker', { metadata: { finalizers: null } });
+    await ok(app.rollBack(undefined, { onLine }));
+    assert.equal(await app.names('deployments'), 'web worker');
+  });
+
   test('stops until it is told what happens to changed keys of Secrets', async () => {
     const app = await newNamespace();
     await ok(app.deploy([secret({ A: 'first-value', GONE: 'x' }), reader('v1')]));

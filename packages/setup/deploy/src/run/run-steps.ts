@@ -4,7 +4,7 @@ import type { Step } from '../plan/step.js';
 import { type Live, outlasting, type Session } from '../session.js';
 import { type Awaited, waitUntilReady } from '../wait/wait.js';
 import { deleteBlockingPods } from './blocking-pods.js';
-import { deleteObject, finishEarlierRun, updateEndedJob, write } from './write.js';
+import { deleteObject, finishEarlierRun, updateEndedJob, waitForObject, write } from './write.js';
 
 export interface Progress {
   /** Receives the steps that have changed something, each with the object as it was stored. */
@@ -77,4 +77,17 @@ export async function removeObjects(session: Session, objects: readonly Live[], 
     await deleteObject(session, object);
     session.print(`${nameIn(session.home, object)} removed`);
   }
+}
+
+/**
+ * Waits for the workloads that an interrupted release has begun to remove.
+ * @returns whether there were any, so that what was read before is outdated
+ */
+export async function awaitRemovals(session: Session, objects: readonly Live[]): Promise<boolean> {
+  const leaving = objects.filter((object) => isWorkload(object) && object.live.metadata.deletionTimestamp !== undefined);
+  for (const object of leaving) {
+    session.print(`${nameIn(session.home, object)}: waiting until it is deleted`);
+    await waitForObject(session, object, 'to be deleted', (live) => live?.metadata.uid !== object.live.metadata.uid);
+  }
+  return leaving.length > 0;
 }
