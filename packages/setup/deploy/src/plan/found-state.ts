@@ -89,7 +89,7 @@ function isUnrecorded({ records, application }: History, object: Live): boolean 
   if (versions.length === 0)
     return isWorkload(object) || (lastGood(records) !== undefined && !belongsTo(object.live, application));
 
-  // Whoever may write a Secret may write records too.
+  // A user who may write a Secret may write records too.
   if (kindOf(object) === 'Secret' || versions.some(({ content }) => content === 'withheld')) return false;
   // If the plan could not have the API check an object, as in a new namespace, the record has only its manifest.
   const isOnlyPlanned = pending.some((entry) => contentOf(entry) !== undefined && lastAppliedOf(contentOf(entry)) === undefined);

@@ -21,6 +21,7 @@ import {
   nameIn,
   podSpecOf,
   selectsPodsOf,
+  shortName,
   textAt,
 } from '../objects.js';
 import { type Application, applicationOf, belongsTo, markOf } from '../record/application.js';
@@ -62,7 +63,7 @@ export async function checkRivals(
   const adviceFor = (rival: Live) => {
     if (surroundings.isWhole && belongsTo(rival.live, surroundings.application))
       return 'Pass --prune to remove it once the new pods are ready';
-    const command = session.command('delete', '-n', rival.namespace ?? '', `${rival.type.kind.toLowerCase()}/${rival.name}`);
+    const command = session.command('delete', '-n', rival.namespace ?? '', shortName(rival));
     const canary = isWorkload(rival) ? 'If that is intended, release it as an application of its own. ' : '';
     return `${canary}If it is a leftover, run: ${command}`;
   };
@@ -172,7 +173,7 @@ async function sharedClaimProblems(
       const claim = claims.find(({ live }) => isForOneNode(live));
       if (claim === undefined) continue;
 
-      const command = session.command('delete', '-n', old.namespace ?? '', `${old.type.kind.toLowerCase()}/${old.name}`);
+      const command = session.command('delete', '-n', old.namespace ?? '', shortName(old));
       const [newName, oldName] = [step, old].map((named) => nameIn(session.home, named));
       problems.push(`${newName} would write to the claim ${claim.name} while ${oldName} still does. Stop that first: ${command}`);
     }

@@ -1,5 +1,5 @@
 /**
- * Whoever may write a namespace's Secrets can forge a record, and an administrator's rollback would carry it out. So an
+ * A user who may write a namespace's Secrets can forge a record, and an administrator's rollback would carry it out. So an
  * administrator's release signs its record, and any other record decides only on what a user with the role `edit` may write.
  */
 
