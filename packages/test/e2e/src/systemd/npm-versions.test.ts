@@ -5,16 +5,14 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { flotillaVersion } from '@flotilla/process';
-import { feature, fileRequires, onHostNetwork, rootUser } from '@flotilla/testing';
+import { fileRequires, onHostNetwork, rootUser } from '@flotilla/testing';
 import { checkout } from '../harness/cluster.js';
 import { output } from '../harness/command.js';
 
-/** npm 12 does not run on Node.js 20. */
-const recentNode = feature('Node.js 24', Number.parseInt(process.versions.node, 10) >= 24);
-const { test } = fileRequires(rootUser, recentNode);
+const { test } = fileRequires(rootUser);
 const timeoutMs = 300_000;
 
-for (const major of [10, 11, 12])
+for (const major of [11, 12])
   test(`npm ${major} builds a release, installs its package, and packs that installation`, async (t) => {
     const directory = mkdtempSync(join(tmpdir(), 'npm-'));
     t.after(() => rmSync(directory, { recursive: true }));

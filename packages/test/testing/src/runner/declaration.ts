@@ -11,7 +11,7 @@ export interface Declaration {
   readonly process: string;
   /** Whether the file may run the bundle. */
   readonly bundle: boolean;
-  /** Whether the file also runs on the oldest and the newest Node.js. */
+  /** Whether the file also runs on the newest Node.js. */
   readonly smoke: boolean;
   /** Patterns of the pages, and of other packages' sources, that the file reads. */
   readonly reads: readonly string[];

@@ -3,28 +3,23 @@ import { chmodSync, mkdtempSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { installCondaPackages } from './conda-tools.js';
 
-/** The user's own Node.js, the major version in the releases, the oldest supported one, or the newest available one. */
-export type NodeRole = 'own' | 'shipped' | 'oldest' | 'newest';
+/** The user's own Node.js, the major version in the releases, or the newest available one. */
+export type NodeRole = 'own' | 'shipped' | 'newest';
 
 export interface NodeInstallation {
   readonly executable: string;
-  /** Such as `v24.1.0`. */
+  /** Such as `v26.1.0`. */
   readonly version: string;
   /** The directories to put first on PATH, so that scripts and daemons use this Node.js too. */
   readonly searchFirst: readonly string[];
 }
 
-/** The major versions that the image and the archives include, and that package.json requires. */
-function nodeMajors(checkout: string): { readonly shipped: number; readonly oldest: number } {
-  const majorIn = (path: string, pattern: RegExp): number => {
-    const major = pattern.exec(readFileSync(join(checkout, path), 'utf8'))?.[1];
-    if (major === undefined) throw new Error(`${path} names no version of Node.js: nothing matches ${pattern}`);
-    return Number(major);
-  };
-  return {
-    shipped: majorIn('packages/cli/Dockerfile', /^ARG NODE_VERSION=(\d+)/m),
-    oldest: majorIn('package.json', /"node": ">=(\d+)/),
-  };
+/** The major version that the image and the archives include. */
+function shippedMajor(checkout: string): string {
+  const path = 'packages/cli/Dockerfile';
+  const major = /^ARG NODE_VERSION=(\d+)/m.exec(readFileSync(join(checkout, path), 'utf8'))?.[1];
+  if (major === undefined) throw new Error(`${path} names no version of Node.js: add a line "ARG NODE_VERSION=…"`);
+  return major;
 }
 
 /**
@@ -34,10 +29,10 @@ function nodeMajors(checkout: string): { readonly shipped: number; readonly olde
 export function obtainNode(role: NodeRole, checkout: string, scratch: string): NodeInstallation {
   const own = { executable: process.execPath, version: process.version, searchFirst: [] };
   if (role === 'own') return own;
-  const majors = nodeMajors(checkout);
-  if (role !== 'newest' && process.version.startsWith(`v${majors[role]}.`)) return own;
+  const major = shippedMajor(checkout);
+  if (role === 'shipped' && process.version.startsWith(`v${major}.`)) return own;
   const prefix = join(checkout, '.tools/test', `node-${role}`);
-  installCondaPackages([role === 'newest' ? `nodejs>=${majors.shipped}` : `nodejs=${majors[role]}`], prefix, scratch);
+  installCondaPackages([role === 'newest' ? `nodejs>=${major}` : `nodejs=${major}`], prefix, scratch);
   // Only these are linked, because the environment also has its own openssl and other programs.
   const bin = mkdtempSync(join(scratch, 'node-'));
   chmodSync(bin, 0o755);

@@ -49,11 +49,11 @@ test("each mode selects its files, on the user's own Node.js", (t) => {
   assert.equal(namesOn(plan(['e2e'])), 'drill pods');
 });
 
-test('"all" and "release" run on the shipped Node.js, and their smoke tests on the oldest and the newest', (t) => {
+test('"all" and "release" run on the shipped Node.js, and their smoke tests on the newest', (t) => {
   const { plan } = setUp(t);
-  const byNode = (mode: string) => ['own', 'shipped', 'oldest', 'newest'].map((role) => namesOn(plan([mode]), role));
-  assert.deepEqual(byNode('all'), ['', 'pods api slow cli', 'pods', 'pods']);
-  assert.deepEqual(byNode('release'), ['', 'drill pods api slow cli', 'pods api cli', 'pods']);
+  const byNode = (mode: string) => ['own', 'shipped', 'newest'].map((role) => namesOn(plan([mode]), role));
+  assert.deepEqual(byNode('all'), ['', 'pods api slow cli', 'pods']);
+  assert.deepEqual(byNode('release'), ['', 'drill pods api slow cli', 'pods']);
 });
 
 test('only "release" reuses passes, and only when it runs whole files', (t) => {

@@ -103,19 +103,14 @@ function checksOf(mode: Plan['mode'], files: number, { title, watch }: Flags): C
 }
 
 function batchesOf(files: readonly TestFile[], mode: Plan['mode'], { isolate }: Flags): Batch[] {
-  const on = (node: NodeRole, candidates: readonly TestFile[], tier = tierByMode[mode]): Batch[] => {
+  const tier = tierByMode[mode];
+  const on = (node: NodeRole, candidates: readonly TestFile[]): Batch[] => {
     const wanted = candidates.filter((file) => includesTier(tier, file.tier));
     return (isolate ? wanted.map((file) => [file]) : groupByProcess(wanted)).map((group) => ({ files: group, node, tier }));
   };
   if (!isComplete(mode)) return on('own', files);
   const smokeTests = files.filter(({ smoke }) => smoke);
-  const others = files.filter(({ smoke }) => !smoke);
-  return [
-    ...on('shipped', files),
-    ...on('oldest', smokeTests),
-    ...on('newest', smokeTests),
-    ...(mode === 'release' ? on('oldest', others, 'default') : []),
-  ];
+  return [...on('shipped', files), ...on('newest', smokeTests)];
 }
 
 function partOf(plan: Plan, text: string, times: RecordedTimes): Plan {

@@ -25,7 +25,7 @@ export interface BatchContext extends Pick<RunOptions, 'sandbox' | 'scratch' | '
 export async function runBatch(batch: Batch, context: BatchContext): Promise<FileResult[]> {
   const { checkout, complete, resume, print } = context;
   const node = context.nodes.get(batch.node);
-  const suffix = batch.node === 'oldest' || batch.node === 'newest' ? ` on the ${batch.node} Node.js` : '';
+  const suffix = batch.node === 'newest' ? ' on the newest Node.js' : '';
   const [first, ...others] = batch.files.map(({ path }) => path);
   const label = `${first}${others.length > 0 ? ` and ${others.length} more` : ''}${suffix}`;
   if (node === undefined) {
