@@ -48,8 +48,10 @@ obtain_archive() {
 unpack() {
   has tar || fail 'tar is missing; install it and try again. Nothing was changed'
   tar -xzf "$copy" --strip-components=1 --no-same-owner -C "$staging" || fail 'cannot unpack the archive; nothing was changed'
+  # Node.js needs libatomic, which minimal systems lack.
+  case $("$staging/node/bin/node" --version 2>&1 || true) in *libatomic.so*) missing=" $libatomic"; install_missing '' 9>&- ;; esac
   "$staging/bin/flotilla" version >/dev/null ||
-    fail "the archive does not run on this $arch host, which needs glibc 2.28 and libstdc++; nothing was changed"
+    fail "the archive does not run on this $arch host, which needs glibc 2.28, libatomic and libstdc++; nothing was changed"
   # Files below lib/ get a library's SELinux type, with which systemd would run Node.js in its own confined domain.
   if selinuxenabled 2>/dev/null; then
     chcon -t bin_t "$staging/node/bin/node" || say 'Warning: failed to give Node.js the SELinux type bin_t; the service may not start'
@@ -92,14 +94,18 @@ install_missing() {
   say "Warning: install these missing system packages:$missing$1"
 }
 
-# Each feature is installed separately, because a package manager installs nothing if it lacks one of the packages.
-install_packages() {
-  ip=iproute2 conntrack=conntrack-tools runtime=runc manager='' updated='' restic_source=''
+# Finds the package manager, and the names of its packages.
+find_manager() {
+  ip=iproute2 conntrack=conntrack-tools runtime=runc libatomic=libatomic1 manager='' updated='' restic_source=''
   lock_seconds=600 waited=0 # a first boot may upgrade every package
   if has apt-get; then conntrack=conntrack manager=apt
-  elif has dnf; then ip=iproute runtime=crun manager=dnf restic_source='; on RHEL it is in EPEL' # RHEL 10 has no runc
+  elif has dnf; then ip=iproute runtime=crun libatomic=libatomic manager=dnf restic_source='; on RHEL it is in EPEL' # RHEL 10 has no runc
   elif has zypper; then manager=zypper
   fi
+}
+
+# Each feature is installed separately, because a package manager installs nothing if it lacks one of the packages.
+install_packages() {
   missing=''
   has ip || missing="$missing $ip"
   has nsenter || missing="$missing util-linux"
@@ -236,6 +242,7 @@ main() {
   esac
   umask 022
   PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin:$prefix/bin
+  find_manager
   case $only in
     '' | unpack) ;;
     prepare)
