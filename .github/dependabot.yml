@@ -6,15 +6,13 @@ updates:
     schedule: { interval: weekly }
     # Leaves time for a compromised version to be withdrawn. Security updates do not wait.
     cooldown: { default-days: 7 }
-    # Major versions that need a newer Node.js stay open, and would use up the default of five.
-    open-pull-requests-limit: 15
     groups:
       compatible:
         update-types: [minor, patch]
-        # Their patches name a version, so an update needs an edit and would block the group.
-        exclude-patterns: [tar-stream, undici]
+        # Its patch names a version, so an update needs an edit and would block the group.
+        exclude-patterns: [tar-stream]
     ignore:
-      # The types are those of the oldest supported Node.js.
+      # The types are those of the supported Node.js.
       - dependency-name: "@types/node"
         update-types: ["version-update:semver-major"]
       # Version 3 cannot share a process with the version 1 that acme-client loads.

@@ -24,7 +24,7 @@ jobs:
       - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
       - uses: actions/setup-node@249970729cb0ef3589644e2896645e5dc5ba9c38 # v6.5.0
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       - run: scripts/pnpm audit:bundle --audit-level=high
 
@@ -36,7 +36,7 @@ jobs:
       - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
       - uses: actions/setup-node@249970729cb0ef3589644e2896645e5dc5ba9c38 # v6.5.0
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       - run: scripts/pnpm dist
       # The runner of scripts/test needs Linux.
@@ -53,7 +53,7 @@ jobs:
     runs-on: ubuntu-24.04
     # The tests install Debian packages, and create namespaces, mounts and cgroups.
     container:
-      image: node:24-bookworm # the runner installs the other versions that it needs
+      image: node:26-bookworm
       options: --privileged --cgroupns=host
       volumes:
         # Tests keep their data in /tmp. The container's own root is an overlayfs, which cannot be the upper layer of another.
@@ -83,7 +83,7 @@ jobs:
           path: |
             .tools/pnpm-*
             .tools/test/conda
-            .tools/test/node-oldest
+            .tools/test/node-newest
           key: tools-${{ matrix.tier }}-${{ hashFiles('package.json', 'packages/test/testing/src/runner/tool-list.ts') }}
       - id: pnpm
         run: echo "store=$(scripts/pnpm store path)" >>"$GITHUB_OUTPUT"

@@ -1,6 +1,6 @@
 # The image of every Flotilla process: one executable, `flotilla`.
 # The Node.js of this image and of the release archives.
-ARG NODE_VERSION=24.24.0
+ARG NODE_VERSION=26.15.1
 # Where no registry can be reached, BASE_IMAGE may be any Debian with Node.js and npm in it.
 # Debian 12's runc lacks fixes for container escapes.
 ARG BASE_IMAGE=docker.io/library/node:${NODE_VERSION}-trixie-slim

@@ -1,5 +1,5 @@
 // Runs `npm audit`, with the given arguments, on exactly the packages in the bundle.
-// `pnpm audit --prod` would miss the dashboard's, which are development dependencies, and pnpm 10 uses a retired endpoint.
+// `pnpm audit --prod` would miss the dashboard's, which are development dependencies.
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

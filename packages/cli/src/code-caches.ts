@@ -1,11 +1,6 @@
 import { statSync } from 'node:fs';
+import { enableCompileCache, flushCompileCache } from 'node:module';
 import { fileURLToPath } from 'node:url';
-
-/** The functions of `node:module` that exist since Node.js 22.10. */
-interface CompileCache {
-  enableCompileCache?(directory: string): unknown;
-  flushCompileCache?(): void;
-}
 
 /**
  * When the cache is written: once the daemon is loaded, for the processes that start next, and again for the modules that
@@ -15,8 +10,6 @@ const flushDelaysMs = [0, 20_000];
 
 /** Lets this process use the bundle's compile cache. */
 export function useCodeCaches(): void {
-  const { enableCompileCache, flushCompileCache } = process.getBuiltinModule('node:module') as CompileCache;
-  if (enableCompileCache === undefined || flushCompileCache === undefined) return;
   const directory = fileURLToPath(new URL('compile-cache', import.meta.url));
   // Only the user who built the bundle uses its cache. Under sudo, root would leave files that the next build cannot delete.
   const owner = statSync(directory, { throwIfNoEntry: false })?.uid;

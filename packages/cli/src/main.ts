@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 import { setDefaultAutoSelectFamilyAttemptTimeout } from 'node:net';
+import { isSupportedNode, oldestNode } from '@flotilla/base';
 import { useCodeCaches } from './code-caches.js';
 import { daemonNamed, loadDaemon } from './daemons.js';
 
@@ -7,6 +8,13 @@ import { daemonNamed, loadDaemon } from './daemons.js';
  * The `flotilla` executable. A first argument that names a daemon runs that daemon, and loads as little else as
  * possible; anything else is a CLI command.
  */
+// npm only warns of an unsupported Node.js.
+if (!isSupportedNode(process.versions.node)) {
+  const problem = `Flotilla needs Node.js ${oldestNode} or newer, but ${process.execPath} is ${process.versions.node}`;
+  process.stderr.write(`Error: ${problem}. Upgrade Node.js, or install a release archive, which includes it.\n`);
+  process.exit(1);
+}
+
 // A non-root user's PATH lacks the sbin directories, but a rootless cluster needs pivot_root and nft from them.
 const directories = (process.env['PATH'] ?? '').split(':');
 process.env['PATH'] = [...new Set([...directories, '/usr/local/sbin', '/usr/sbin', '/sbin'])].join(':');

@@ -64,7 +64,7 @@ function open(world: World) {
   });
   const accepted: string[] = [];
   const reporter: IngressReporter = new IngressReporter({
-    ingresses: { updateStatus: assert.fail },
+    ingresses: { updateStatus: () => assert.fail() },
     recorder: {
       normal: (object, reason) => void accepted.push(`${keyOf(object)} ${reason}`),
       warning: (object, reason, message) => void warnings.set(`${keyOf(object)} ${reason}`, message),

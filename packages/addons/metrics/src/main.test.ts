@@ -118,7 +118,7 @@ async function setUp(context: TestContext, requestheaderAllowedNames = ['front-p
   });
   return async (path: string, { commonName = 'front-proxy-client', method = 'GET' as 'GET' | 'DELETE' } = {}) => {
     const { cert, key } = authority.issue({ commonName });
-    const dispatcher = new Agent({ connect: { cert, key, ca: authority.pair.cert } });
+    const dispatcher = new Agent({ allowH2: false, connect: { cert, key, ca: authority.pair.cert } });
     const { statusCode, body } = await request(`https://${host}:${securePort}${path}`, { dispatcher, method });
     const answer = (await body.json()) as Answer;
     await dispatcher.close();

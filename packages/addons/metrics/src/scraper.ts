@@ -25,7 +25,13 @@ interface Scraped {
 }
 
 function agentFor(tls: TlsMaterial): Agent {
-  return new Agent({ connect: tls, headersTimeout: timeoutMs, bodyTimeout: timeoutMs, connectTimeout: timeoutMs });
+  return new Agent({
+    allowH2: false,
+    connect: tls,
+    headersTimeout: timeoutMs,
+    bodyTimeout: timeoutMs,
+    connectTimeout: timeoutMs,
+  });
 }
 
 /** Scrapes every node's kubelet periodically, and keeps the last two results of each. */

@@ -38,7 +38,7 @@ export function splitLines(text: string, path: string, token: RegExp, unquote: (
     const where = `${path}:${index + 1}`;
     const line = raw.trim();
     const words: string[] = [];
-    for (token.lastIndex = 0; token.lastIndex < line.length; ) {
+    for (token.lastIndex = 0; token.lastIndex < line.length;) {
       const match = token.exec(line);
       if (match === null) throw new ConfigError(`${where}: unbalanced quote or trailing backslash`);
       if (match[1] !== undefined) words.push(unquote(match[1], where));

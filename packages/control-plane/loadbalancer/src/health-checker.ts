@@ -76,6 +76,7 @@ export class HealthChecker {
     const { timeoutMs, protocol, port = this.#backend.port } = this.#check;
     const { interMs, downinterMs = interMs } = this.#backend.options;
     return new Client(`${protocol === 'http' ? 'http' : 'https'}://${this.#backend.name.replace(/\d+$/, String(port))}`, {
+      allowH2: false,
       connect: { ...this.#tls, timeout: timeoutMs, lookup: socketLookup },
       headersTimeout: timeoutMs,
       bodyTimeout: timeoutMs,

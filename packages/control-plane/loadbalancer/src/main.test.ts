@@ -62,7 +62,7 @@ test('reloads --backend-file without closing open connections', async (t) => {
   const old = connect({ host, port });
   assert.equal(await ask(old), 'a');
   writeFileSync(file, `server b ${host}:${b}\n`);
-  for (let name = 'a'; name !== 'b'; ) {
+  for (let name = 'a'; name !== 'b';) {
     const next = connect({ host, port });
     name = await ask(next);
     next.destroy();

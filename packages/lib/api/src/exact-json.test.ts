@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { jsonText, parseJson } from './exact-json.js';
 
 const long = 1234567890123456789n;
@@ -43,8 +43,8 @@ test('invalid JSON throws the same error as JSON.parse, with or without a long i
   }
 });
 
-test('parseJson matches JSON.parse for the other values in a text with a long integer', () => {
-  fc.assert(
+test('parseJson matches JSON.parse for the other values in a text with a long integer', async () => {
+  await fc.assert(
     fc.property(fc.json(), fc.constantFrom(undefined, 1, 4), (json, indent) => {
       const value: unknown = JSON.parse(json, (_name, member) => (Number.isInteger(member) ? (member % 1_000) + 0 : member));
       const text = JSON.stringify([value, 0], undefined, indent);
@@ -54,9 +54,9 @@ test('parseJson matches JSON.parse for the other values in a text with a long in
   );
 });
 
-test('jsonText matches JSON.stringify for the other values in an object with a bigint', () => {
+test('jsonText matches JSON.stringify for the other values in an object with a bigint', async () => {
   const values = fc.anything({ withNullPrototype: false });
-  fc.assert(
+  await fc.assert(
     fc.property(values, fc.constantFrom(undefined, 2), (value, indent) => {
       assert.equal(jsonText([value, undefined], indent), JSON.stringify([value, undefined], undefined, indent));
       const wanted = JSON.stringify({ value, undefined, long: 0 }, undefined, indent);
@@ -65,8 +65,8 @@ test('jsonText matches JSON.stringify for the other values in an object with a b
   );
 });
 
-test('every int64 survives a round trip with the same digits', () => {
-  fc.assert(
+test('every int64 survives a round trip with the same digits', async () => {
+  await fc.assert(
     fc.property(fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }), (number) => {
       const text = `{"id":${number}}`;
       assert.equal(jsonText(parseJson(text)), text);

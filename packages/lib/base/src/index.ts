@@ -61,6 +61,7 @@ export { urlHost } from './ip/url-host.js';
 export { type Logger, silentLogger } from './logger.js';
 export { ManualClock } from './manual-clock.js';
 export { clockHint, networkErrorText } from './network-error.js';
+export { isSupportedNode, oldestNode } from './node-version.js';
 export {
   pick,
   type Random,

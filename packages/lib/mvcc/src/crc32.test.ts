@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { crc32c } from './crc32.js';
 
 test('CRC-32C has the values of RFC 3720, appendix B.4', () => {
@@ -36,8 +36,8 @@ test('CRC-32C has the values of RFC 3720, appendix B.4', () => {
   assert.equal(crc32c(0, Buffer.from('123456789')), 0xe3069283);
 });
 
-test('the CRC does not depend on how the input is split', () => {
-  fc.assert(
+test('the CRC does not depend on how the input is split', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 64 }), fc.nat(64), (bytes, cut) => {
       assert.equal(crc32c(crc32c(0, bytes.subarray(0, cut)), bytes.subarray(cut)), crc32c(0, bytes));
     }),

@@ -74,7 +74,7 @@ export class StateHash {
 
   /** Reads the index in batches, because a write invalidates its iterators. */
   *#histories(): Generator<KeyHistory> {
-    for (let start = ''; ; ) {
+    for (let start = ''; ;) {
       const batch: KeyHistory[] = [];
       this.#state.index.visit({ start, end: undefined, single: false }, (history) => batch.push(history) < hashSlice.revisions);
       yield* batch;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   type Command,
   decodeCommand,
@@ -129,8 +129,8 @@ function applyTxn(store: MvccStore, txn: TxnRequest): TxnResponse {
   return result.response.txn;
 }
 
-test('transactions and ranges match the reference model at every revision', () => {
-  fc.assert(
+test('transactions and ranges match the reference model at every revision', async () => {
+  await fc.assert(
     fc.property(stepsArb, rangeArb, (steps, range) => {
       const { store } = openStore();
       const model = new NaiveModel();
@@ -148,8 +148,8 @@ test('transactions and ranges match the reference model at every revision', () =
   );
 });
 
-test('a watch from any revision sees every change once, in order, however slow it is', () => {
-  fc.assert(
+test('a watch from any revision sees every change once, in order, however slow it is', async () => {
+  await fc.assert(
     fc.property(stepsArb, fc.integer({ min: 2, max: 8 }), fc.array(fc.boolean()), spanArb, (steps, from, pauses, span) => {
       const { store, settle } = openStore();
       const model = new NaiveModel();
@@ -208,7 +208,7 @@ function expectedEvents(model: NaiveModel, from: number, span: { key: Uint8Array
 
 test('compaction keeps the later revisions readable, and reopening the store preserves its state', async () => {
   await fc.assert(
-    fc.asyncProperty(stepsArb, rangeArb, fc.nat(), async (steps, range, chance) => {
+    fc.property(stepsArb, rangeArb, fc.nat(), async (steps, range, chance) => {
       const { store, backend, defer } = openStore();
       const model = new NaiveModel();
       for (const txn of steps) {
@@ -325,8 +325,8 @@ test('only a value comparison reads from the backend', () => {
   assert.deepEqual(write(5, { value }), [true, 1]);
 });
 
-test('commands round-trip through the codec', () => {
-  fc.assert(
+test('commands round-trip through the codec', async () => {
+  await fc.assert(
     fc.property(txnArb, (txn) => {
       const decoded = decodeCommand(encodeCommand({ txn }));
       assert('txn' in decoded);

@@ -7,7 +7,7 @@ export const systemClock: Clock = {
   wallMs: () => Date.now(),
   after(delayMs, fn) {
     if (delayMs > timerMsMax) return inParts(delayMs, fn);
-    // Node.js 24 prints a warning for a negative delay, which a deadline that has just passed gives.
+    // Node.js prints a warning for a negative delay, which a deadline that has just passed gives.
     const timer = setTimeout(fn, Math.max(0, delayMs));
     return () => clearTimeout(timer);
   },

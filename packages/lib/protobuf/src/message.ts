@@ -44,7 +44,7 @@ export class Message<F extends Fields> {
   decode(bytes: Buffer): Decoded<Message<F>> {
     const values: Record<string, unknown> = {};
     for (const [name, field] of this.#fields) values[name] = field.absent();
-    for (const reader = new WireReader(bytes); reader.next(); ) {
+    for (const reader = new WireReader(bytes); reader.next();) {
       const known = this.#byNumber.get(reader.number);
       if (known === undefined) reader.skip();
       else values[known[0]] = known[1].read(reader, values[known[0]]);

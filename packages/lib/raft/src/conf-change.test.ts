@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decodeConfChange, encodeConfChange, nextConfState } from './index.js';
 
-test('membership changes round-trip through the codec, and no member is both a voter and a learner', () => {
+test('membership changes round-trip through the codec, and no member is both a voter and a learner', async () => {
   const step = fc.record(
     {
       type: fc.constantFrom('add-voter' as const, 'add-learner' as const, 'remove' as const),
@@ -11,7 +11,7 @@ test('membership changes round-trip through the codec, and no member is both a v
     },
     { noNullPrototype: true },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 5 }), fc.uint8Array(), (steps, context) => {
       const change = { steps, context };
       const decoded = decodeConfChange(encodeConfChange(change));

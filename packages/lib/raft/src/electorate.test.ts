@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Candidate } from './candidate.js';
 import { Electorate } from './electorate.js';
 import { newMember } from './testing/new-member.js';
@@ -41,8 +41,8 @@ test('neither set of a joint configuration decides alone', () => {
   assert.equal(isQuorum(conf, [2n, 3n, 4n]), true);
 });
 
-test('a quorum has reached the highest index that is on a majority of each set', () => {
-  fc.assert(
+test('a quorum has reached the highest index that is on a majority of each set', async () => {
+  await fc.assert(
     fc.property(confs, fc.array(fc.nat(9), { minLength: ids.length, maxLength: ids.length }), (conf, indexes) => {
       const indexOf = (id: NodeId) => indexes[ids.indexOf(id)] ?? 0;
       const reached = new Electorate(conf).reachedByQuorum(indexOf);
@@ -52,8 +52,8 @@ test('a quorum has reached the highest index that is on a majority of each set',
   );
 });
 
-test('an election is won with a majority of both sets, and lost once either is impossible', () => {
-  fc.assert(
+test('an election is won with a majority of both sets, and lost once either is impossible', async () => {
+  await fc.assert(
     fc.property(confs, fc.shuffledSubarray(ids), fc.subarray(ids), (conf, order, opponents) => {
       const candidate = new Candidate(newMember({ conf }), 'election');
       const heard = new Set<NodeId>();

@@ -122,7 +122,7 @@ class RangeReader {
   }
 
   async *#pagesAfter(previous: RangeResponse, request: Partial<RangeRequest>): AsyncGenerator<RangeResponse> {
-    for (let page = previous; ; ) {
+    for (let page = previous; ;) {
       const last = page.kvs.at(-1);
       if (!page.more || last === undefined) return;
       const key = Buffer.concat([last.key, Buffer.of(0)]);

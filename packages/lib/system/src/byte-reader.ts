@@ -21,7 +21,7 @@ export class ByteReader {
 
   /** Yields the next `bytes` bytes chunk by chunk, without concatenating them. */
   async *pieces(bytes: number): AsyncGenerator<Buffer> {
-    for (let left = bytes; left > 0; ) {
+    for (let left = bytes; left > 0;) {
       if (await this.isAtEnd()) throw this.#truncated();
       const piece = this.#rest.subarray(0, left);
       this.#rest = this.#rest.subarray(piece.length);

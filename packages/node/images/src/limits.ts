@@ -10,8 +10,8 @@ export const archiveDocumentsBytesMax = 64 * 1024 * 1024;
 /** The size limit of a registry's error or token response. */
 export const responseBytesMax = 1024 * 1024;
 
-/** The largest accepted zstd window, which the decoder holds in memory. zstd(1) has the same default limit. */
-export const zstdWindowBytesMax = 128 * 1024 * 1024;
+/** The base-2 logarithm of the largest accepted zstd window, which the decoder holds in memory. zstd(1) has the same default limit. */
+export const zstdWindowLogMax = 27;
 
 /**
  * The memory limit for file names, link targets and attributes while a layer is unpacked. It is enough for

@@ -33,7 +33,7 @@ export class AlertsTask {
     const [program = '', ...leading] = withNodeFlags(flotillaCommand);
     const args = [...leading, 'alerts', 'run', `--state-dir=${state.root}`, `--pki-dir=${state.pki}`];
 
-    for (let failures = 0; !signal.aborted; ) {
+    for (let failures = 0; !signal.aborted;) {
       if (!this.#isRequested) {
         await this.#wakeup.pause(clock, undefined, signal);
         continue;

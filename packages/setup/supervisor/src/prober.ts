@@ -86,6 +86,7 @@ export class Prober {
 
 function agentFor(tls: Partial<TlsMaterial>): Agent {
   return new Agent({
+    allowH2: false,
     connect: { secureContext: createSecureContext(tls) }, // avoids parsing the keys on each connection attempt
     connectTimeout: probeTimeoutMs,
     headersTimeout: probeTimeoutMs,

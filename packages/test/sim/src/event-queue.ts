@@ -62,7 +62,7 @@ export class EventQueue {
     const last = heap.pop();
     if (last === undefined || heap.length === 0) return;
     heap[0] = last;
-    for (let at = 0; ; ) {
+    for (let at = 0; ;) {
       const left = 2 * at + 1;
       const right = 2 * at + 2;
       const child = before(heap[right], heap[left]) ? right : left;

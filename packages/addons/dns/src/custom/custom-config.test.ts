@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { longRun, requires } from '@flotilla/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { linesOf, question } from '../testing/queries.js';
 import { success } from '../wire/answer.js';
 import { nameOf, rootName } from '../wire/name.js';
@@ -81,7 +81,7 @@ test(
     );
     const edits = fc.array(fc.tuple(fc.nat(20), fc.nat(2), fc.array(word, { maxLength: 2 })), { maxLength: 3 });
     const outcomes = new Set<boolean>();
-    const property = fc.asyncProperty(fc.constantFrom(...seeds), fc.boolean(), edits, async (seed, isServer, changes) => {
+    const property = fc.property(fc.constantFrom(...seeds), fc.boolean(), edits, async (seed, isServer, changes) => {
       const words = (isServer ? `example:53 { \n ${seed} \n }` : seed).split(' ');
       for (const [at, removed, added] of changes) words.splice(at, removed, ...added);
       const data = {

@@ -40,7 +40,7 @@ export function readRewrite(directive: Directive): RewriteRule {
 
 function readAnswerRules(words: readonly string[], at: Directive) {
   const rules = { isAuto: false, answerNames: [] as Substitution[], answerValues: [] as Substitution[] };
-  for (let index = 0; index < words.length; ) {
+  for (let index = 0; index < words.length;) {
     // The `answer` keyword is required before the first answer rule, and optional before later ones.
     const hasKeyword = words[index] === 'answer';
     const [kind, from, to] = words.slice(hasKeyword ? index + 1 : index, index + 4);

@@ -6,7 +6,7 @@ import { type TestContext, test } from 'node:test';
 import { silentLogger } from '@flotilla/base';
 import { testClock } from '@flotilla/client/testing';
 import dnsPacket, { type DecodedPacket, type Packet } from 'dns-packet';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { connectionsMax } from '../limits.js';
 import { ownAddress } from '../testing/fake-upstream.js';
 import { type Answer, failure, success } from '../wire/answer.js';
@@ -185,7 +185,7 @@ test('a corrupted query gets a valid response with the same ID, unless its QR bi
     if (response !== undefined) assert.equal(dnsPacket.decode(response).id, 7);
     assert.equal(response === undefined, (bytes.readUInt16BE(2) & 0x8000) !== 0);
   };
-  return fc.assert(fc.asyncProperty(names, changes, respond), { seed: 1, numRuns: 3_000 });
+  return fc.assert(fc.property(names, changes, respond), { seed: 1, numRuns: 3_000 });
 });
 
 /** Sends chunks over TCP, and returns all responses until the server closes the connection. */

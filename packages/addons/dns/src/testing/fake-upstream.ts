@@ -43,7 +43,7 @@ export class FakeUpstream {
     });
     this.#tcp.on('connection', (socket) => {
       socket.on('error', () => {});
-      socket.on('data', (bytes) => {
+      socket.on('data', (bytes: Buffer) => {
         for (const answer of this.#answer(dnsPacket.streamDecode(bytes), 'tcp')) socket.write(dnsPacket.streamEncode(answer));
       });
     });

@@ -107,7 +107,7 @@ class Reader {
     let end: number | undefined;
     let begin = this.#offset;
     let at = begin;
-    for (let pointers = 0; ; ) {
+    for (let pointers = 0; ;) {
       const length = bytes[at];
       if (length === undefined || name.length + at - begin >= nameBytesMax)
         throw new MalformedMessage('name is unterminated or too long');

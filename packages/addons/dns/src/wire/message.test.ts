@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { longRun, requires } from '@flotilla/testing';
 import dnsPacket from 'dns-packet';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decodeMessage, MalformedMessage } from './decode.js';
 import { Encoder } from './encode.js';
 import { flag, type Message, type ResourceRecord, recordType } from './message.js';
@@ -124,8 +124,8 @@ const messages: fc.Arbitrary<Message> = fc
     edns: undefined,
   }));
 
-test('round-trips random messages', () => {
-  fc.assert(
+test('round-trips random messages', async () => {
+  await fc.assert(
     fc.property(messages, (given) => assert.deepEqual(decodeMessage(encoder.encode(given, 65_535)), given)),
     { seed: 1 },
   );
@@ -140,15 +140,15 @@ function readOrRefuse(input: Uint8Array): void {
   }
 }
 
-test('random and corrupted input either decodes or throws MalformedMessage', requires(longRun), () => {
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 600 }), readOrRefuse), { seed: 1, numRuns: 2_000 });
+test('random and corrupted input either decodes or throws MalformedMessage', requires(longRun), async () => {
+  await fc.assert(fc.property(fc.uint8Array({ maxLength: 600 }), readOrRefuse), { seed: 1, numRuns: 2_000 });
   const change = fc.tuple(fc.nat(), fc.nat(255));
   const damaged = fc.tuple(messages, fc.array(change, { minLength: 1, maxLength: 4 }), fc.nat()).map(([given, changes, cut]) => {
     const input = encoder.encode(given, 65_535);
     for (const [at, value] of changes) input[at % input.length] = value;
     return input.subarray(0, input.length - (cut % 3));
   });
-  fc.assert(fc.property(damaged, readOrRefuse), { seed: 1, numRuns: 5_000 });
+  await fc.assert(fc.property(damaged, readOrRefuse), { seed: 1, numRuns: 5_000 });
 });
 
 for (const [what, hex] of [

@@ -63,7 +63,7 @@ function escapeCharacter(character: string): string {
  */
 export function labelsOf(name: Name, end = name.length - 1): string[] {
   const labels: string[] = [];
-  for (let at = 0; at < end; ) {
+  for (let at = 0; at < end;) {
     const next = at + 1 + name.charCodeAt(at);
     labels.push(name.slice(at + 1, next));
     at = next;

@@ -5,7 +5,7 @@ import type { Duplex } from 'node:stream';
 import type { Clock } from '@flotilla/base';
 import { abortResponse, type Exchange } from '../forward/exchange.js';
 import { initialWindowSize, ReceiveWindows } from '../forward/receive-windows.js';
-import { upgradeExchange, upgradeOptions } from '../forward/upgrade.js';
+import { shouldUpgrade, upgradeExchange } from '../forward/upgrade.js';
 import { headBytesMax, idleTimeoutMs, keepAliveMs, sessionMegabytesMax, streamsMax, tcpKeepAlive } from '../limits.js';
 import { closeOnClientError } from './client-errors.js';
 import { restoreFirstTarget } from './non-ascii-targets.js';
@@ -16,7 +16,7 @@ type Serve = (exchange: Exchange) => Promise<void>;
 
 export function http1Server(serve: Serve): Server {
   const server = createServer({
-    ...upgradeOptions,
+    shouldUpgradeCallback: shouldUpgrade,
     ...tcpKeepAlive,
     maxHeaderSize: headBytesMax,
     requestTimeout: 0, // `Relay` times out requests that make no progress

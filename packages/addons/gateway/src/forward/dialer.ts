@@ -18,9 +18,6 @@ interface DialOptions {
   readonly allowHalfOpen?: boolean;
 }
 
-/** Node.js 20 defaults to a quarter of this, which slows large bodies down. */
-const socketBufferBytes = 64 * 1_024;
-
 /** Opens every TCP connection to a backend, so that all routes learn from each other's failures. */
 export class Dialer {
   readonly clock: Clock;
@@ -47,7 +44,7 @@ export class Dialer {
 
   dial(endpoint: Endpoint, { timeoutMs = connectTimeoutMs, tls, allowHalfOpen = false }: DialOptions = {}): DialedSocket {
     const { host, port, lookup } = endpoint;
-    const options = { host, port, allowHalfOpen, highWaterMark: socketBufferBytes, ...(lookup && { lookup }) };
+    const options = { host, port, allowHalfOpen, ...(lookup && { lookup }) };
     const socket: Socket = tls === undefined ? connect(options) : connectTls({ ...options, ...tls });
     socket.once('connect', () => socket.setNoDelay().setKeepAlive(true, podKeepAliveDelayMs));
     this.#monitor(endpoint, socket);

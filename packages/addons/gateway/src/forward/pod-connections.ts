@@ -58,7 +58,7 @@ export class PodConnections {
     let dialed: DialedSocket = this.#dialer.dial(endpoint, { timeoutMs });
     let isSocketTaken = false;
 
-    const startTls = tls && buildConnector({ ...tls.options, timeout: timeoutMs });
+    const startTls = tls && buildConnector({ ...tls.options, allowH2: false, timeout: timeoutMs });
     // Unless it is overridden for each connection, undici takes the server name from the Host header.
     const servername = tls?.options.servername;
     const client = new Client(originOf(target), {

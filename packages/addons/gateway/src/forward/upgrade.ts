@@ -1,4 +1,4 @@
-import { type IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { headerObject, upgradeResponse } from '@flotilla/http';
 import { type Exchange, hasBody } from './exchange.js';
@@ -8,29 +8,9 @@ import { responseHeaders } from './headers.js';
  * Declines the upgrades that must not become tunnels, so that Node.js parses them as ordinary requests: those with a body, and
  * `h2c`, whose later requests would bypass routing and access control.
  */
-function shouldUpgrade(request: IncomingMessage): boolean {
+export function shouldUpgrade(request: IncomingMessage): boolean {
   return request.method === 'CONNECT' || !(hasBody(request) || /\bh2c?\b/i.test(request.headers.upgrade ?? ''));
 }
-
-/** For a Node.js without `shouldUpgradeCallback`, whose server reads `upgrade` to decide. */
-class DecliningRequest extends IncomingMessage {
-  // Not a #private field: the base constructor already calls the setter.
-  declare private offersUpgrade: boolean;
-
-  get upgrade(): boolean {
-    return this.offersUpgrade && shouldUpgrade(this);
-  }
-
-  set upgrade(value: boolean) {
-    this.offersUpgrade = value;
-  }
-}
-
-const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-
-/** The options of an HTTP/1.1 server that declines those upgrades. */
-export const upgradeOptions: { readonly IncomingMessage?: typeof IncomingMessage; shouldUpgradeCallback?: typeof shouldUpgrade } =
-  major > 24 || (major === 24 && minor >= 9) ? { shouldUpgradeCallback: shouldUpgrade } : { IncomingMessage: DecliningRequest };
 
 /**
  * Creates a response for an upgrade request, so that it can be routed like an ordinary one.

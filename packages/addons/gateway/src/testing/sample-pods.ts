@@ -16,7 +16,9 @@ const lateBodyMs = 3;
 /** A pod for each version of HTTP. That for HTTP/1.1 uses plain TCP, because Node's server would reject or correct the samples. */
 export class SamplePods {
   readonly http1: Server = createServer({ noDelay: true }, (socket) => this.#serveHttp1(socket));
-  readonly http2: Server = createHttp2Server().on('stream', (stream, headers) => this.#serveHttp2(stream, headers));
+  readonly http2: Server = createHttp2Server().on('stream', (stream: ServerHttp2Stream, headers) =>
+    this.#serveHttp2(stream, headers),
+  );
   #response: Sample['response'] | undefined;
   #received: Received[] = [];
 
@@ -77,7 +79,7 @@ function parseBody(text: string, headers: IncomingHttpHeaders): string | undefin
   if (headers['transfer-encoding'] === undefined) return text.length < Number(headers['content-length']) ? undefined : text;
   if (!text.endsWith('0\r\n\r\n')) return undefined;
   let body = '';
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     const start = text.indexOf('\n', at) + 1;
     const end = start + Number.parseInt(text.slice(at, start), 16);
     body += text.slice(start, end);

@@ -41,7 +41,7 @@ export function memberLister(flags: StoreFlags, log: Logger): () => Promise<read
 
 async function openAgent({ etcdCafile, etcdCertfile, etcdKeyfile }: StoreFlags): Promise<Agent> {
   const [ca, cert, key] = await Promise.all([etcdCafile, etcdCertfile, etcdKeyfile].map((path) => path && readFile(path)));
-  return new Agent({ connect: { ca, cert, key, timeout: componentProbeTimeoutMs } });
+  return new Agent({ allowH2: false, connect: { ca, cert, key, timeout: componentProbeTimeoutMs } });
 }
 
 /** A member's Status in the format of etcd's JSON gateway, and its report if it is Flotilla's store. */

@@ -13,7 +13,7 @@ export class FrameSplitter {
   cut(chunk: Buffer): readonly Buffer[] {
     const pieces: Buffer[] = [];
     let start = 0;
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       if (this.#bytesLeft > 0) {
         const bytes = Math.min(this.#bytesLeft, chunk.length - at);
         at += bytes;

@@ -20,7 +20,7 @@ export function setWarnings({ response, warnings }: Exchange): void {
 function shownWarnings(texts: readonly string[]): readonly string[] {
   if (texts.reduce((sum, text) => sum + text.length, 0) <= warningCharactersMax) return texts;
   const shown: string[] = [];
-  for (let length = 0; length < warningCharactersMax && shown.length < texts.length; ) {
+  for (let length = 0; length < warningCharactersMax && shown.length < texts.length;) {
     const text = (texts[shown.length] ?? '').slice(0, cutWarningCharacters);
     shown.push(text);
     length += text.length;

@@ -63,7 +63,7 @@ for (const [way, open] of Registries.configurations)
         await client.patch(kinds.configMaps, 'cm-05', { data: { changed: String(at) } });
         await client.delete(kinds.configMaps, 'cm-07');
         const rest: Loose[] = [];
-        for (let token = first.metadata.continue; token !== undefined; ) {
+        for (let token = first.metadata.continue; token !== undefined;) {
           const page = await registries.at(at).list(kinds.configMaps, { namespace: 'default', limit: 4, continue: token });
           assert.equal(page.metadata.resourceVersion, first.metadata.resourceVersion);
           rest.push(...page.items);

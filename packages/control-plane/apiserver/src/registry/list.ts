@@ -193,7 +193,7 @@ async function pageFromStore(
       return { objects: named, revision: revision === present ? page.revision : revision, more: false };
     }
 
-    for (let start = startKey, pageLimit = nextPageLimit(); ; ) {
+    for (let start = startKey, pageLimit = nextPageLimit(); ;) {
       // With a selector the number of matches is unknown, so read full pages.
       const wanted = limit === 0 || selection.filtered ? pageLimit : limit - objects.length;
       const page = await store.page(selection.prefix, start, Math.min(wanted, pageLimit), revision);

@@ -58,7 +58,7 @@ export async function writeLoop(
   let certain = current === undefined;
   current ??= await objects.get(key);
 
-  for (let stalls = 0; stalls < updateAttemptsMax; ) {
+  for (let stalls = 0; stalls < updateAttemptsMax;) {
     if (current === undefined) {
       if (certain) throw statusErrors.notFound(resourceOf(definition), target.name);
       current = await objects.get(key);

@@ -34,7 +34,7 @@ export async function findInconsistency(
   const isObject = async (key: string) =>
     (await read({ key: keyBytes(key) })).kvs.some((kv) => kv.modRevision <= revision && readObject(key, kv) !== undefined);
 
-  for (let start = prefix, more = true; more; ) {
+  for (let start = prefix, more = true; more;) {
     const page = await read({ ...range, key: keyBytes(start) });
     for (const kv of page.kvs) {
       const key = keyText(kv.key);

@@ -255,7 +255,7 @@ export class WatchCache {
 
   async #run(): Promise<void> {
     const { clock, random, log, prefix } = this.#options;
-    for (let failures = 1; !this.#stop.signal.aborted; ) {
+    for (let failures = 1; !this.#stop.signal.aborted;) {
       try {
         await this.#fill();
         failures = 1;

@@ -34,7 +34,7 @@ export async function createOnce<T extends KubernetesObject>(
   const startMs = clock.monotonicMs();
   let attemptMs = firstAttemptMs;
 
-  for (let failures = 0; ; ) {
+  for (let failures = 0; ;) {
     signal.throwIfAborted();
     const isRetry = failures > 0;
     try {

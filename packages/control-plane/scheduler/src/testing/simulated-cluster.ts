@@ -115,7 +115,7 @@ export class SimulatedCluster {
 
   /** Waits until the scheduler is idle: no pod is in the active queue or waiting for its binding to be confirmed. */
   async settle(): Promise<void> {
-    for (let quiet = 0; quiet < 3; ) {
+    for (let quiet = 0; quiet < 3;) {
       await new Promise((resolve) => setImmediate(resolve));
       quiet = this.scheduler.queue.sizes.active === 0 && this.scheduler.cache.assumedCount === 0 ? quiet + 1 : 0;
     }

@@ -6,7 +6,7 @@ import {
 } from 'node:http';
 import { type AddressInfo, createServer as createTcpServer, type Socket, type Server as TcpServer } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { createServer as createTlsServer, type TLSSocket, type Server as TlsServer } from 'node:tls';
+import { createServer as createTlsServer, type TLSSocket, Server as TlsServer } from 'node:tls';
 import type { Logger } from '@flotilla/base';
 import { ConfigError, explainPlainHttp, listen as listenOnPort, type TlsMaterial } from '@flotilla/process';
 import { serverTls } from '../server-tls.js';
@@ -63,7 +63,7 @@ export async function listen(
   return {
     address,
     setTls(next) {
-      if ('setSecureContext' in server) server.setSecureContext(next);
+      if (server instanceof TlsServer) server.setSecureContext(next);
     },
     close: () =>
       new Promise((resolve) => {

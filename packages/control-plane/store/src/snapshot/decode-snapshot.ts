@@ -78,7 +78,7 @@ class ByteSource {
 
   async #gather(bytes: number): Promise<void> {
     const parts: Buffer[] = [this.#arrived];
-    for (let length = this.#arrived.length; length < bytes; ) {
+    for (let length = this.#arrived.length; length < bytes;) {
       const { value, done } = await this.#blobs.next();
       if (done === true) break;
       parts.push(Buffer.from(value.buffer, value.byteOffset, value.length));

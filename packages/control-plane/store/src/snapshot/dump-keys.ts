@@ -38,7 +38,7 @@ async function newestOf(dataDirs: readonly string[]): Promise<string> {
 }
 
 function* linesOf(store: MvccStore, prefix: Buffer): Generator<string> {
-  for (let start = prefix; ; ) {
+  for (let start = prefix; ;) {
     const { kvs, more } = store.range({ key: start, rangeEnd: prefixEnd(prefix), limit: pageItems });
     for (const { key, value, lease, modRevision } of kvs) {
       start = Buffer.concat([key, Buffer.of(0)]);

@@ -76,7 +76,7 @@ class Blobs {
 
   add(bytes: Uint8Array): void {
     this.total += bytes.length;
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const part = bytes.subarray(at, at + snapshotBlobBytes - this.#used);
       this.#current.set(part, this.#used);
       this.#used += part.length;

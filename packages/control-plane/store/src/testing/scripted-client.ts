@@ -104,7 +104,7 @@ export class ScriptedClient {
     const bytes = Buffer.concat(this.#written);
     this.#written = [];
     const frames = [];
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const end = at + frameHeaderBytes + bytes.readUIntBE(at, 3);
       assert.ok(end <= bytes.length, 'whole frames');
       const payload = bytes.subarray(at + frameHeaderBytes, end);

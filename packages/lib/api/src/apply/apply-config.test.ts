@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { StatusError } from '../errors/status-error.js';
 import { equalJson } from '../json.js';
 import type { KubernetesObject } from '../objects.js';
@@ -85,8 +85,8 @@ const ownedBy = (object: KubernetesObject, manager: string) =>
   object.metadata.managedFields?.find((entry) => entry.manager === manager)?.fieldsV1 ?? {};
 const unowned = ({ metadata: { managedFields: _, ...metadata }, ...rest }: KubernetesObject) => ({ ...rest, metadata });
 
-test('apply is idempotent', () => {
-  fc.assert(
+test('apply is idempotent', async () => {
+  await fc.assert(
     fc.property(config, config, (first, second) => {
       const once = apply(apply(nothing, first, 'one'), second, 'two');
       assert.deepEqual(apply(once, second, 'two'), once);
@@ -94,8 +94,8 @@ test('apply is idempotent', () => {
   );
 });
 
-test('after an apply, the object contains the configuration and the applier owns all its fields', () => {
-  fc.assert(
+test('after an apply, the object contains the configuration and the applier owns all its fields', async () => {
+  await fc.assert(
     fc.property(config, config, (before, wanted) => {
       const after = apply(apply(nothing, before, 'one'), wanted, 'two');
       const { modified, removed } = compareObjects(schema, wanted, after);
@@ -109,8 +109,8 @@ test('after an apply, the object contains the configuration and the applier owns
   );
 });
 
-test('applying an empty configuration removes the fields that the field manager added, and its managedFields entry', () => {
-  fc.assert(
+test('applying an empty configuration removes the fields that the field manager added, and its managedFields entry', async () => {
+  await fc.assert(
     fc.property(config, config, (base, extra) => {
       const before = apply(nothing, base, 'one');
       let after: KubernetesObject;
@@ -129,8 +129,8 @@ test('applying an empty configuration removes the fields that the field manager 
   );
 });
 
-test("an unforced apply conflicts exactly when it would change another manager's field", () => {
-  fc.assert(
+test("an unforced apply conflicts exactly when it would change another manager's field", async () => {
+  await fc.assert(
     fc.property(config, config, (first, second) => {
       const live = apply(nothing, first, 'one');
       const forced = apply(live, second, 'two');
@@ -178,8 +178,8 @@ test("a merged list follows the configuration's order, and live-only items keep 
   }
 });
 
-test('swapping the compared objects swaps added and removed fields, and keeps modified ones', () => {
-  fc.assert(
+test('swapping the compared objects swaps added and removed fields, and keeps modified ones', async () => {
+  await fc.assert(
     fc.property(config, config, (a, b) => {
       const there = compareObjects(schema, a, b);
       const back = compareObjects(schema, b, a);

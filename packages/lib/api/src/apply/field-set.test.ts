@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { difference, equalSets, exclude, type FieldSet, intersection, isEmptySet, pathsOf, setOf, union } from './field-set.js';
 import { parseFieldSet } from './parse-field-set.js';
 
@@ -15,8 +15,8 @@ function modelOf(fields: FieldSet): Set<string> {
 
 const texts = (model: Iterable<string>) => [...model].sort();
 
-test('field set operations match those on plain sets of paths', () => {
-  fc.assert(
+test('field set operations match those on plain sets of paths', async () => {
+  await fc.assert(
     fc.property(set, set, (a, b) => {
       const inA = modelOf(a);
       const inB = modelOf(b);
@@ -30,8 +30,8 @@ test('field set operations match those on plain sets of paths', () => {
   );
 });
 
-test('field set operations never mutate their inputs, and reuse an input that does not change', () => {
-  fc.assert(
+test('field set operations never mutate their inputs, and reuse an input that does not change', async () => {
+  await fc.assert(
     fc.property(set, set, (a, b) => {
       const before = JSON.stringify([a, b]);
       const all = union(a, b);
@@ -45,8 +45,8 @@ test('field set operations never mutate their inputs, and reuse an input that do
   );
 });
 
-test('a field set survives a round trip through FieldsV1 JSON', () => {
-  fc.assert(fc.property(set, (a) => assert.deepEqual(parseFieldSet(JSON.parse(JSON.stringify(a))), a)));
+test('a field set survives a round trip through FieldsV1 JSON', async () => {
+  await fc.assert(fc.property(set, (a) => assert.deepEqual(parseFieldSet(JSON.parse(JSON.stringify(a))), a)));
 });
 
 const wire: readonly (readonly [string, unknown, unknown])[] = [

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { tableOf } from '../columns/table.js';
 import type { Definition } from '../definition.js';
 import { StatusError } from '../errors/status-error.js';
@@ -96,8 +96,8 @@ function accepts(run: () => void): boolean {
 }
 
 for (const definition of definitions) {
-  test(`no schema-valid ${definition.kind} crashes defaulting, validation or printing`, () => {
-    fc.assert(
+  test(`no schema-valid ${definition.kind} crashes defaulting, validation or printing`, async () => {
+    await fc.assert(
       fc.property(structOf(definition.model, 0), structOf(definition.model, 0), (body, other) => {
         const { object } = decodeObject(definition, body);
         const change = decodeObject(definition, other).object;
@@ -162,8 +162,8 @@ const least = new Map<Definition, object>([
 ]);
 
 for (const [definition, body] of least) {
-  test(`table printing and field selectors handle a ${definition.kind} with any status`, () => {
-    fc.assert(
+  test(`table printing and field selectors handle a ${definition.kind} with any status`, async () => {
+    await fc.assert(
       fc.property(structOf(definition.model, 0), (other) => {
         const { object } = decodeObject(definition, body);
         object.metadata = { name: 'x', ...(definition.namespaced ? { namespace: 'default' } : {}) };

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { StatusError } from '../errors/status-error.js';
 import { jsonMergePatch } from './json-merge-patch.js';
 import { jsonPatch } from './json-patch.js';
@@ -147,8 +147,8 @@ for (const [target, patch, wanted] of mergeExamples) {
   });
 }
 
-test('a merge patch is idempotent and does not mutate its arguments', () => {
-  fc.assert(
+test('a merge patch is idempotent and does not mutate its arguments', async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), fc.jsonValue(), (target, patch) => {
       const copies = [structuredClone(target), structuredClone(patch)];
       const once = jsonMergePatch(target, patch);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { StatusError } from '../errors/status-error.js';
 import { inElementOrder } from './element-order.js';
 import { strategicMergePatch } from './strategic-merge-patch.js';
@@ -184,8 +184,8 @@ const pod = fc.record(
   plain,
 );
 
-test('a patch without directives is idempotent, and patching a pod with itself changes nothing', () => {
-  fc.assert(
+test('a patch without directives is idempotent, and patching a pod with itself changes nothing', async () => {
+  await fc.assert(
     fc.property(pod, pod, (target, patch) => {
       const once = strategicMergePatch('Pod', target, patch);
       assert.deepEqual(strategicMergePatch('Pod', once, patch), once);
@@ -194,9 +194,9 @@ test('a patch without directives is idempotent, and patching a pod with itself c
   );
 });
 
-test('$setElementOrder keeps all items, sorts the listed ones, and keeps the server order of the others', () => {
+test('$setElementOrder keeps all items, sorts the listed ones, and keeps the server order of the others', async () => {
   const names: fc.Arbitrary<string[]> = fc.uniqueArray(fc.constantFrom('a', 'b', 'c', 'd', 'e', 'f'));
-  fc.assert(
+  await fc.assert(
     fc.property(names, names, (before, order) => {
       const merged = [...before, ...order.filter((name) => !before.includes(name))];
       const result = inElementOrder(merged, before, order, (item) => item);

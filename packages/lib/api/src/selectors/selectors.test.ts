@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { kinds } from '../kinds/kinds.js';
 import { fieldMatcher, fieldSelectorText, parseFieldSelector, requiredFieldValue } from './field-selector.js';
 import { matchesLabelSelector } from './label-selector.js';
@@ -65,8 +65,8 @@ for (const [text, message] of refusedLabels) {
   });
 }
 
-test('the label selector parser throws only SelectorError, for any input', () => {
-  fc.assert(
+test('the label selector parser throws only SelectorError, for any input', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: fc.constantFrom('a', '=', '!', '(', ')', ',', ' ', 'in', 'notin', '<', '/', '-') }), (text) => {
       try {
         parseLabelSelector(text);
@@ -77,7 +77,7 @@ test('the label selector parser throws only SelectorError, for any input', () =>
   );
 });
 
-test('a label selector matches if and only if each of its requirements matches', () => {
+test('a label selector matches if and only if each of its requirements matches', async () => {
   const value = fc.constantFrom('x', 'y', 'z');
   const operator = fc.constantFrom('=' as const, '!=' as const, 'in' as const, 'notin' as const, 'exists' as const, '!' as const);
   const requirement = fc
@@ -86,7 +86,7 @@ test('a label selector matches if and only if each of its requirements matches',
       const count = { exists: 0, '!': 0, '=': 1, '!=': 1, in: values.length, notin: values.length }[op];
       return { key, operator: op, values: values.slice(0, count).sort() };
     });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(requirement), fc.dictionary(fc.constantFrom('a', 'b'), value), (requirements, some) => {
       const parsed = parseLabelSelector(requirements.map(requirementText).join(','));
       assert.equal(

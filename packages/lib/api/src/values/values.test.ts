@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { longRun, requires } from '@flotilla/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { base64OfText } from './base64.js';
 import { goDurationText, parseGoDuration } from './go-duration.js';
 import { compileGoRegexp } from './go-regexp.js';
@@ -62,12 +62,12 @@ for (const bad of ['', 'a', '1.2.3', '1mm', '1 Mi', '1KB', '--1', '1e', '1e+', '
   });
 }
 
-test('quantities survive a round trip through text, compare numerically and add exactly', () => {
+test('quantities survive a round trip through text, compare numerically and add exactly', async () => {
   const amount = fc.tuple(
     fc.bigInt(-(10n ** 21n), 10n ** 21n),
     fc.constantFrom('DecimalSI' as const, 'BinarySI' as const, 'DecimalExponent' as const),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(amount, amount, ([a, format], [b, other]) => {
       const x = quantityText({ nano: a, format });
       const y = quantityText({ nano: b, format: other });
@@ -155,8 +155,8 @@ test('times are written in UTC, to the second or the microsecond', () => {
   }
 });
 
-test('UTF-8 and base64 encoding match the Buffer of Node.js', requires(longRun), () => {
-  fc.assert(
+test('UTF-8 and base64 encoding match the Buffer of Node.js', requires(longRun), async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary' }), (text) => {
       assert.deepEqual(utf8(text), new Uint8Array(Buffer.from(text, 'utf8')));
       assert.equal(base64OfText(text), Buffer.from(text, 'utf8').toString('base64'));

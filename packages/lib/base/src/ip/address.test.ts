@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { isIPv4, isIPv6 } from 'node:net';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isIpv4, isIpv6 } from './address.js';
 
 const samples = [
@@ -35,9 +35,9 @@ for (const text of samples) {
   });
 }
 
-test('isIpv4 and isIpv6 agree with Node.js on generated input', () => {
+test('isIpv4 and isIpv6 agree with Node.js on generated input', async () => {
   const pieces = fc.string({ unit: fc.constantFrom(':', '::', '.', '0', '1', '255', 'ab', 'ffff'), maxLength: 16 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.ipV4(), fc.ipV6(), pieces), (text) => {
       assert.equal(isIpv4(text), isIPv4(text), text);
       assert.equal(isIpv6(text), isIPv6(text), text);

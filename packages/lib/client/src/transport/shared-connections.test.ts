@@ -63,7 +63,7 @@ describe('watches over HTTP/2', () => {
     seen = 0;
     server.on('connection', (socket: Socket) => sockets.push(socket));
     server.on('session', (session) => sessions.push(session));
-    server.on('stream', (stream, headers) => {
+    server.on('stream', (stream: ServerHttp2Stream, headers) => {
       stream.on('error', () => {});
       seen += 1;
       answer(stream, headers[':path'] ?? '', headers.authorization);

@@ -125,7 +125,5 @@ export function ownHeap(size: HeapSize = 'usual'): HeapView {
 
 /** Compacts the pages that a collection left mostly empty, and releases them now instead of minutes later. */
 function shrinkHeap(): void {
-  // Node.js 20 has no flavors, and takes any options as a request for a minor collection.
-  if (process.versions.node.startsWith('20.')) globalThis.gc?.();
-  else globalThis.gc?.({ type: 'major', execution: 'sync', flavor: 'last-resort' });
+  globalThis.gc?.({ type: 'major', execution: 'sync', flavor: 'last-resort' });
 }

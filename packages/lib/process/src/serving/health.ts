@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
-import type { TLSSocket } from 'node:tls';
+import { type TLSSocket, Server as TlsServer } from 'node:tls';
 import { errorMessage, type Logger, verifiedSubject } from '@flotilla/base';
 import { trackSockets } from '@flotilla/system';
 import type { Metrics } from '../metrics/metrics.js';
@@ -103,7 +103,7 @@ export async function serveHealth(options: HealthOptions): Promise<HealthServer>
   if (material !== undefined) explainPlainHttp(server);
   // Use Kubernetes' keep-alive timeout, so that connections stay open between probes and scrapes.
   server.keepAliveTimeout = 90_000;
-  if (material !== undefined && 'setSecureContext' in server) followTls(server, material, options.tlsPolicy);
+  if (material !== undefined && server instanceof TlsServer) followTls(server, material, options.tlsPolicy);
 
   const destroySockets = trackSockets(server);
   await listen(server, options.port, options.address);

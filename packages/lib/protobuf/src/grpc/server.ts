@@ -28,7 +28,7 @@ export class GrpcServer {
   #directory: FileHandle | undefined;
 
   constructor({ onlyPath, onCall }: ServerOptions = {}) {
-    const http2 = createHttp2Server().on('stream', (stream, headers) => {
+    const http2 = createHttp2Server().on('stream', (stream: ServerHttp2Stream, headers) => {
       onCall?.(headers);
       void this.#serve(stream, String(headers[':path']));
     });

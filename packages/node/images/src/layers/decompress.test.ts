@@ -53,7 +53,12 @@ for (const [name, [data, expected]] of Object.entries(readable)) {
 const damaged = {
   'truncated gzip': [gzipSync(text).subarray(0, 100), 'gzip: unexpected end of file'],
   'gzip with trailing data': [Buffer.concat([gzipSync(text), Buffer.alloc(600)]), 'gzip: invalid header'],
-  'truncated zstd': [zstd.subarray(0, 100), 'zstd: unexpected EOF'],
+  'truncated zstd': [zstd.subarray(0, 100), 'zstd: unexpected end of file'],
+  'zstd with trailing data': [Buffer.concat([zstd, Buffer.alloc(600)]), 'zstd: invalid header'],
+  'zstd with a wrong checksum': [
+    Buffer.concat([zstd.subarray(0, -4), Buffer.alloc(4)]),
+    "zstd: Restored data doesn't match checksum",
+  ],
 } as const;
 
 for (const [name, [data, message]] of Object.entries(damaged)) {
@@ -74,7 +79,7 @@ function zeroFrame(header: string, blocks: number, blockBytes = 128 * 1_024): Bu
 test('zstd input is decompressed only as far as the output is read', async () => {
   const before = process.memoryUsage().arrayBuffers;
   for await (const chunk of decompress(Readable.from([zeroFrame('0038', 4_096)]))) {
-    assert.equal(chunk.length, 128 * 1_024);
+    assert.ok(chunk.length <= 128 * 1_024);
     assert.ok(process.memoryUsage().arrayBuffers - before < 16 * 2 ** 20, 'of 512 MiB');
     break;
   }
@@ -88,11 +93,11 @@ test('decompresses tiny zstd frames, and input with 10,000 skippable frames', as
 test('a zstd frame that needs too much memory is rejected', async () => {
   // These frame headers declare a 144 MiB window, a 1 GiB single segment, and a single segment of 4 GiB + 1.
   for (const header of ['0089', 'a000000040', 'e00100000001000000'])
-    await assert.rejects(read(zeroFrame(header, 1)), /the window of \d+ bytes exceeds the limit/);
-  await assert.rejects(read(zeroFrame('0058', 1, 2 ** 20)), /invalid block size/);
+    await assert.rejects(read(zeroFrame(header, 1)), /the window exceeds the limit of 134217728 bytes.*--long=27/);
+  await assert.rejects(read(zeroFrame('0058', 1, 2 ** 20)), /zstd: Data corruption detected/);
 });
 
 test('truncated zstd input fails at any offset', async () => {
   for (let bytes = 4; bytes < zstd.length; bytes += bytes < 20 || bytes > zstd.length - 20 ? 1 : 17)
-    await assert.rejects(read(zstd.subarray(0, bytes), 64), /zstd: unexpected EOF/);
+    await assert.rejects(read(zstd.subarray(0, bytes), 64), /zstd: unexpected end of file/);
 });

@@ -26,7 +26,7 @@ export function downloadDocument(what: string, accept: string | undefined, conte
 export async function* download(what: string, context: DownloadContext, accept?: string): AsyncIterable<Buffer> {
   const { client, clock, random, signal } = context;
   let { offset = 0 } = context;
-  for (let failures = 0; ; ) {
+  for (let failures = 0; ;) {
     let failure: unknown;
     try {
       const { statusCode, headers, body } = await client.get(what, { offset, signal, ...(accept !== undefined && { accept }) });

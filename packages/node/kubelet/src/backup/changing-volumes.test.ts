@@ -43,7 +43,7 @@ function readTree(root: string, path = '.', found = new Map<string, string>()): 
 function parseFrames(frames: Buffer) {
   const data: Buffer[] = [];
   const errors: string[] = [];
-  for (let offset = 0; offset < frames.length; ) {
+  for (let offset = 0; offset < frames.length;) {
     const start = offset + volumeFrameHeaderBytes;
     const payload = frames.subarray(start, start + frames.readUInt32BE(offset + 1));
     const type = frames[offset];

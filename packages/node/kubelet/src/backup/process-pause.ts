@@ -27,7 +27,7 @@ export class ProcessPause {
    */
   async stop(find: () => readonly number[], clock: Clock): Promise<void> {
     const startMs = clock.monotonicMs();
-    for (let quietRounds = 0; quietRounds < 2; ) {
+    for (let quietRounds = 0; quietRounds < 2;) {
       const elapsedMs = clock.monotonicMs() - startMs;
       const running = find().filter((pid) => {
         const halted = elapsedMs > stopWaitMs && this.#stopped.has(pid) ? /^[TtZXD]*$/ : /^[TtZX]*$/;

@@ -170,7 +170,7 @@ async function tailOffset(file: FileHandle, lines: number): Promise<number> {
   const { size } = await file.stat();
   if (lines <= 0) return size;
   let found = 0;
-  for (let end = size; end > 0; ) {
+  for (let end = size; end > 0;) {
     const start = Math.max(0, end - chunkBytes);
     const buffer = Buffer.alloc(end - start);
     const { bytesRead } = await file.read(buffer, 0, buffer.length, start);

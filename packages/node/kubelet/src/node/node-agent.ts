@@ -80,7 +80,7 @@ export class NodeAgent {
    */
   async start(signal: AbortSignal, onRegistered: (node: Node) => Promise<void>): Promise<void> {
     const { log, clock, random } = this.#options;
-    for (let failures = 0; this.#node === undefined; ) {
+    for (let failures = 0; this.#node === undefined;) {
       try {
         this.#node = await this.#register();
       } catch (error) {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { createServer, type IncomingMessage, type RequestListener } from 'node:http';
-import { createServer as createHttp2Server, createSecureServer } from 'node:http2';
+import { createServer as createHttp2Server, createSecureServer, type ServerHttp2Stream } from 'node:http2';
 import { createServer as createHttpsServer } from 'node:https';
 import { type AddressInfo, createServer as createTcpServer, type Server } from 'node:net';
 import { Readable } from 'node:stream';
@@ -107,7 +107,7 @@ test('an HTTP hook accepts any status code and falls back from HTTPS to HTTP', a
 test('a gRPC probe encodes service names of any length', async (t) => {
   const asked: Buffer[] = [];
   const server = createHttp2Server();
-  server.on('stream', async (stream) => {
+  server.on('stream', async (stream: ServerHttp2Stream) => {
     asked.push(await buffer(stream));
     stream.respond({ ':status': 200, 'content-type': 'application/grpc' }, { waitForTrailers: true });
     stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': '0' }));
@@ -232,7 +232,7 @@ test('an exec probe expands variables, is retried after a runtime error, and has
 test('an HTTPS probe uses HTTP/2 if the server offers it, and HTTP/1.1 otherwise', async (t) => {
   const { pair } = await CertificateAuthority.create('probed', 1, Date.now());
   const seen: unknown[] = [];
-  const server = createSecureServer(pair).on('stream', (stream, headers) => {
+  const server = createSecureServer(pair).on('stream', (stream: ServerHttp2Stream, headers) => {
     const path = headers[':path'];
     seen.push([headers[':authority'], headers['x-twice']]);
     stream.on('error', () => {});

@@ -75,7 +75,7 @@ test('deletes the uploads of a kubelet that was killed', async (t) => {
 
 function dataOf(frames: Buffer): Buffer {
   const data = [];
-  for (let offset = 0; offset < frames.length; ) {
+  for (let offset = 0; offset < frames.length;) {
     const end = offset + volumeFrameHeaderBytes + frames.readUInt32BE(offset + 1);
     if (frames[offset] === volumeFrames.data) data.push(frames.subarray(offset + volumeFrameHeaderBytes, end));
     offset = end;

@@ -91,7 +91,7 @@ export class FolderDriver {
     const { rootDir, name } = this.#options;
     await mkdir(join(rootDir, 'plugins', name), { recursive: true });
     await mkdir(join(rootDir, 'plugins_registry'), { recursive: true });
-    // Node.js 20 truncates a socket path to 107 bytes, so open the directory and bind through its short `/proc/self/fd` path.
+    // A socket's path may have only 107 bytes, so open the directory and bind through its short `/proc/self/fd` path.
     this.#root = await open(rootDir);
     const shortRoot = `/proc/self/fd/${this.#root.fd}`;
     await this.#driver.listen(this.#socketIn(shortRoot));

@@ -64,6 +64,7 @@ export async function connectPort(url: string, port: number): Promise<Duplex> {
     final: (done) => void data.end(() => done()),
   });
 
+  // @ts-expect-error Node.js documents a pair of its own streams here, but its type declarations list only web streams.
   const both = Duplex.from({ readable: Readable.from(answer()), writable: question });
   both.once('close', () => {
     data.destroy();

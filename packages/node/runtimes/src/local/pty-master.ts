@@ -71,7 +71,7 @@ export class PtyMaster {
   async #write(data: Buffer): Promise<void> {
     let delayMs: number = retryMs.min;
     // Stop writing once the socket is destroyed, because its descriptor number may then belong to another file.
-    for (let offset = 0; offset < data.length && !this.#socket.destroyed; ) {
+    for (let offset = 0; offset < data.length && !this.#socket.destroyed;) {
       try {
         offset += writeSync(this.#fd, data, offset);
         delayMs = retryMs.min;
@@ -88,7 +88,7 @@ export class PtyMaster {
     // Drain the socket's buffer first. Each `read()` delivers its chunk through a `data` event.
     while (this.#socket.readableLength > 0 && this.#socket.read() !== null);
     try {
-      for (let total = 0; total < lastOutputBytesMax; ) {
+      for (let total = 0; total < lastOutputBytesMax;) {
         const buffer = Buffer.alloc(readBytes);
         const length = readSync(this.#fd, buffer);
         if (length === 0) return;

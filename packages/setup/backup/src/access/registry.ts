@@ -88,7 +88,7 @@ export class Registry {
     serializable = false,
   ): AsyncGenerator<Entry & { readonly modRevision: number }> {
     const rangeEnd = prefixEnd(this.fullKey(prefix));
-    for (let start = this.fullKey(prefix); ; ) {
+    for (let start = this.fullKey(prefix); ;) {
       const { kvs, more } = await this.store.range({ key: start, rangeEnd, revision, serializable, limit: pageItems });
       for (const { key, value, lease, modRevision } of kvs) {
         if (lease === 0n) yield { key: this.#shortKey(key), value: Buffer.from(value), modRevision };

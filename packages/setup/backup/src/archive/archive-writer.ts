@@ -28,7 +28,7 @@ export class ArchiveWriter {
     let used = 0;
     for await (const chunk of chunks) {
       hash.update(chunk);
-      for (let offset = 0; offset < chunk.length; ) {
+      for (let offset = 0; offset < chunk.length;) {
         const copied = chunk.copy(this.#part, used, offset);
         offset += copied;
         used = (used + copied) % partBytes;

@@ -28,7 +28,7 @@ export async function extractedSize(path: string): Promise<DiskSpace> {
   /** The size of the next file, if it has 8 GiB or more. */
   let extendedSize: string | undefined;
   try {
-    for (let offset = 0; ; ) {
+    for (let offset = 0; ;) {
       const header = await read(offset, blockBytes);
       const size = extendedSize === undefined ? sizeInHeader(header) : Number(extendedSize);
       if (header.length < blockBytes || !(size >= 0)) return total;
@@ -50,7 +50,7 @@ export async function extractedSize(path: string): Promise<DiskSpace> {
 
 /** Each record is `LENGTH KEY=VALUE` and a newline. A value, such as a file name, can have newlines too. */
 function sizeRecordIn(records: Buffer): string | undefined {
-  for (let rest = records.toString('latin1'); ; ) {
+  for (let rest = records.toString('latin1'); ;) {
     const [, length, size] = /^([1-9]\d*) (?:size=(\d{1,15})\n)?/.exec(rest) ?? [];
     if (length === undefined || size !== undefined) return size;
     rest = rest.slice(Number(length));

@@ -14,7 +14,7 @@ test('a rejected certificate of either side is told from a member that is off', 
   t.after(() => member.close());
   const url = `https://127.0.0.1:${(member.address() as AddressInfo).port}`;
   const failureWith = (ca: string) => {
-    const dispatcher = new Agent({ connect: { ...former, ca } });
+    const dispatcher = new Agent({ allowH2: false, connect: { ...former, ca } });
     t.after(() => dispatcher.destroy());
     return request(url, { dispatcher }).catch((error: unknown) => error);
   };

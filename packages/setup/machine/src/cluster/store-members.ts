@@ -61,6 +61,7 @@ export class StoreMembers {
     const read = (name: string) => readFileSync(join(pki, name), 'utf8');
     this.#addresses = addresses;
     this.#agent = new Agent({
+      allowH2: false,
       headersTimeout: responseMs,
       connect: {
         timeout: connectMs,

@@ -89,8 +89,8 @@ test('a download uses the proxy variables', async (t) => {
 test('rejects a supplied Node.js that is missing or too old', async (t) => {
   const { root, write } = setUp(t);
   await assert.rejects(readNodeRuntime(root, root), /has no bin\/node/);
-  write('node/include/node/node_version.h', '#define NODE_MAJOR_VERSION 20\n#define NODE_MINOR_VERSION 18\n');
-  await assert.rejects(readNodeRuntime(join(root, 'node'), root), /20\.18 is too old/);
+  write('node/include/node/node_version.h', '#define NODE_MAJOR_VERSION 26\n#define NODE_MINOR_VERSION 9\n');
+  await assert.rejects(readNodeRuntime(join(root, 'node'), root), /26\.9 is too old; pass 26\.10/);
 });
 
 test('install.sh piped to sh downloads the archive, then runs the flotilla subcommand in its arguments', async (t) => {
@@ -232,6 +232,23 @@ test('on an RPM distribution, install.sh uses its package names and gives Node.j
   await sh(`for name in ${basics}; do ln -s "$(command -v $name)" path/; done; PATH=$PWD/path v1/install.sh --prefix usr`);
   assert.match(read('calls'), /^chcon -t bin_t .*\/node\/bin\/node\ndnf install -qy .*util-linux/);
   assert.doesNotMatch(read('calls'), /iproute2|runc|conntrack\s/);
+});
+
+test('install.sh installs libatomic if Node.js lacks it, also for an upgrade, and stops if it may not', async (t) => {
+  const { release, sh, write, read } = setUp(t);
+  const loader = `[ -e libatomic1 ] || { echo 'error while loading shared libraries: libatomic.so.1' >&2; exit 127; }`;
+  const archive = await release('v1');
+  write('unpacked/flotilla/node/bin/node', `#!/bin/sh\n${loader}`);
+  write('unpacked/flotilla/bin/flotilla', `#!/bin/sh\n${loader}\necho "$*" >>log`);
+  await sh(`tar -czf '${archive}' -C unpacked flotilla`);
+  write('path/apt-get', '#!/bin/sh\nfor name; do :; done\n[ $1 = update ] || : >$name');
+  const install = `PATH="$PWD/path:$PATH" v1/install.sh --prefix usr --sha256 ${sha256Of(archive)}`;
+  await assert.rejects(sh(`${install} --skip-packages`), {
+    stdout: /packages: libatomic1/,
+    stderr: /libatomic.*nothing was changed/,
+  });
+  await sh(`${install} upgrade plan`);
+  assert.equal(read('log'), 'version\nupgrade plan\n');
 });
 
 test('install.sh does not take a machine whose state cannot be read for a new one', async (t) => {

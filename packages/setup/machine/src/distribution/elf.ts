@@ -102,7 +102,7 @@ function readDynamicEntries(file: Buffer, start: number): readonly { readonly ta
 /** The offsets of a list's items. Each item has a field with the distance to the next, which is 0 in the last. */
 function linkedList(file: Buffer, first: number, nextField: number): readonly number[] {
   const offsets = [];
-  for (let at = first; ; ) {
+  for (let at = first; ;) {
     offsets.push(at);
     const distance = file.readUInt32LE(at + nextField);
     if (distance === 0) return offsets;

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { errorMessage } from '@flotilla/base';
+import { errorMessage, isSupportedNode, oldestNode } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
 import type { Architecture } from './archive.js';
 import { tooNewSymbols } from './check-binaries.js';
@@ -17,7 +17,7 @@ export interface NodeRuntime {
 }
 
 /** System libraries that are not bundled: the official Node.js build also takes them from the host. */
-const systemLibrary = /^(ld-linux.*|lib(c|m|dl|rt|pthread|stdc\+\+|gcc_s))\.so/;
+const systemLibrary = /^(ld-linux.*|lib(atomic|c|m|dl|rt|pthread|stdc\+\+|gcc_s))\.so/;
 const licensePaths = ['LICENSE', 'share/doc/nodejs/copyright'];
 
 /**
@@ -59,7 +59,7 @@ export async function readNodeRuntime(source: string, scratch: string): Promise<
 
   const warnings: string[] = [];
   if (missing.size > 0)
-    warnings.push(`${source} needs more of its hosts than glibc 2.28 and libstdc++: ${[...missing].join(', ')}`);
+    warnings.push(`${source} needs more of its hosts than glibc 2.28, libatomic and libstdc++: ${[...missing].join(', ')}`);
   if (license === undefined) warnings.push(`${source} has no LICENSE; add one before you distribute the archive`);
   return { architecture, files, warnings };
 }
@@ -89,6 +89,6 @@ function checkVersion(root: string): void {
   if (!existsSync(header)) return;
 
   const [, major, minor] = /NODE_MAJOR_VERSION (\d+)\s+#define NODE_MINOR_VERSION (\d+)/.exec(readFileSync(header, 'utf8')) ?? [];
-  if (Number(major) < 20 || (Number(major) === 20 && Number(minor) < 19))
-    throw new ConfigError(`Node.js ${major}.${minor} is too old; pass 20.19 or newer`);
+  if (!isSupportedNode(`${major}.${minor}`))
+    throw new ConfigError(`Node.js ${major}.${minor} is too old; pass ${oldestNode} or newer`);
 }

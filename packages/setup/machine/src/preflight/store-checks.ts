@@ -74,7 +74,11 @@ export async function getFromStore(
   store: ExternalStore,
 ): Promise<{ readonly statusCode: number; readonly text: string }> {
   const [ca, cert, key] = [store.caFile, store.certFile, store.keyFile].map((file) => file && readFileSync(file, 'utf8'));
-  const dispatcher = new Agent({ connect: { ca, cert, key, timeout: discoveryTimeoutMs }, headersTimeout: discoveryTimeoutMs });
+  const dispatcher = new Agent({
+    allowH2: false,
+    connect: { ca, cert, key, timeout: discoveryTimeoutMs },
+    headersTimeout: discoveryTimeoutMs,
+  });
   try {
     const { statusCode, body } = await request(url, { dispatcher });
     return { statusCode, text: await body.text() };

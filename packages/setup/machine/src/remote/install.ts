@@ -1,3 +1,4 @@
+import { oldestNode } from '@flotilla/base';
 import { withProgress } from '@flotilla/process';
 import { sha256Of } from '../distribution/archive.js';
 import { packInstallation } from '../distribution/npm-package.js';
@@ -51,8 +52,8 @@ export async function packageInstaller(machines: RemoteMachines, scratch: string
  */
 async function hasPackage(shell: RemoteShell, digest: string): Promise<boolean> {
   const answer = await shell.run(`
-    node -e 'const [a, b] = process.versions.node.split(".").map(Number); process.exit(a > 20 || (a === 20 && b >= 19) ? 0 : 1)' 2>/dev/null ||
-      { echo "Node.js 20.19 or newer is needed, this machine has $(node --version 2>/dev/null || echo none); download a release, which includes it, or build one in a checkout with \\"scripts/pnpm dist\\", and pass --archive dist" >&2; exit 1; }
+    printf '%s\\n' v${oldestNode} "$(node --version 2>/dev/null)" | sort -CV ||
+      { echo "Node.js ${oldestNode} or newer is needed, this machine has $(node --version 2>/dev/null || echo none); download a release, which includes it, or build one in a checkout with \\"scripts/pnpm dist\\", and pass --archive dist" >&2; exit 1; }
     cat ${home}/.digest 2>/dev/null || true`);
   return answer.trim() === digest;
 }

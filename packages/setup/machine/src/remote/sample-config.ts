@@ -6,7 +6,7 @@ kind: Cluster
 metadata:
   name: ${JSON.stringify(name)}
 spec:
-  # Each host needs Linux, tar, and an SSH login that is root or may use sudo. Without a release archive, it also needs Node.js 20.19.
+  # Each host needs Linux, tar, and an SSH login that is root or may use sudo. Without a release archive, it also needs Node.js 26.10 or later.
   #   address          where this machine reaches it by SSH
   #   internalAddress  where the other hosts reach it (default: address)
   #   externalAddress  its public address, for Services, Ingresses and the API's certificate

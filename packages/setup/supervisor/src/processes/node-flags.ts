@@ -38,7 +38,7 @@ const busyFlags: Readonly<Record<string, readonly string[]>> = {
 /** The flags that Node.js documents. Any release of V8 may drop one of the others, and Node.js then fails to start. */
 const documentedFlag = /^--(expose-gc|max-semi-space-size)\b/;
 /** The newest Node.js that is known to have all the flags. */
-const testedMajor = 24;
+const testedMajor = 26;
 
 /** The V8 flags of a component, or of the supervisor. */
 export function nodeFlags(component?: string, nodeVersion = process.versions.node): readonly string[] {

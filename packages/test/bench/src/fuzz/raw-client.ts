@@ -26,7 +26,7 @@ export function sendRaw(port: number, host: string, bytes: string | Buffer, as: 
       socket.write(typeof bytes === 'string' ? Buffer.from(bytes, 'latin1') : bytes);
       timer = setTimeout(() => (chunks.length > 0 ? finish() : socket.end()), answerMsMax);
     });
-    socket.on('data', (chunk) => chunks.push(chunk));
+    socket.on('data', (chunk: Buffer) => chunks.push(chunk));
     socket.once('close', finish);
     socket.once('error', (error) =>
       'code' in error && ['ECONNRESET', 'EPIPE'].includes(String(error.code)) ? finish() : reject(error),

@@ -141,7 +141,7 @@ export class ServerUnderTest {
 
   async #ready(): Promise<boolean> {
     const { host, port, ca, cert, key } = this.target;
-    const client = new Client(`https://${host}:${port}`, { connect: { ca, cert, key } });
+    const client = new Client(`https://${host}:${port}`, { allowH2: false, connect: { ca, cert, key } });
     try {
       return (await client.request({ method: 'GET', path: '/readyz' })).statusCode === 200;
     } catch {

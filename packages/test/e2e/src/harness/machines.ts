@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { containerdConfiguration } from '@flotilla/kubelet/testing';
 import { eventually, printOnFailure } from '@flotilla/testing';
 import { checkout, flotilla } from './cluster.js';
@@ -168,7 +168,11 @@ export class TestMachines {
       );
     }
     await this.useOwnEtc(name);
-    const mounts = `mkdir -p /run/sshd /var/lib/local; mount --bind /var/lib/local /usr/local; mount --bind ${passwd} /etc/passwd`;
+    // The machine gets its own /usr/local, with the Node.js of this test, which the mount might otherwise hide.
+    const node = '/var/lib/local/bin/node';
+    const provide = process.execPath.startsWith('/usr/local/') ? `touch ${node}; mount --bind` : 'ln -sf';
+    const local = `mkdir -p ${dirname(node)}; ${provide} ${process.execPath} ${node}; mount --rbind /var/lib/local /usr/local`;
+    const mounts = `mkdir -p /run/sshd; ${local}; mount --bind ${passwd} /etc/passwd`;
     await this.output(name, 'sh', '-ec', `${mounts}; exec "$(command -v sshd)" -f ${join(folder, 'config')}`);
     return key;
   }

@@ -70,7 +70,9 @@ export class StoreCluster {
     this.ca = authority?.pair.cert;
     this.caFile = authority?.pair.certFile;
     const { tls: pair, ca } = this;
-    this.#agent = new Agent(pair === undefined ? {} : { connect: { ca: ca ?? '', cert: pair.cert, key: pair.key } });
+    this.#agent = new Agent(
+      pair === undefined ? {} : { allowH2: false, connect: { ca: ca ?? '', cert: pair.cert, key: pair.key } },
+    );
 
     const scheme = tls ? 'https' : 'http';
     if (cuttable) this.network = new PeerNetwork(addresses.map((to, i) => ({ name: `n${i + 1}`, at: `${net}.${i + 11}`, to })));
@@ -258,7 +260,7 @@ export class StoreMember {
       method,
       dispatcher: this.#options.agent,
       signal: AbortSignal.timeout(timeoutMs),
-      ...(body === undefined ? {} : { body, headers: { 'content-type': 'application/json' } }),
+      ...(body === undefined ? {} : { allowH2: false, body, headers: { 'content-type': 'application/json' } }),
     });
     const text = await response.body.text();
     if (response.statusCode !== 200) throw new Error(text);

@@ -38,7 +38,8 @@ export async function instrument(checkout: string, sources: readonly string[]): 
     const { code, values } = markPassedValues(readFileSync(name, 'utf8'), `value${index}`);
     return { source, name, content: code, values, mutate: true };
   });
-  const result = await new Instrumenter(silentLogger()).instrument(inputs, { plugins: null, excludedMutations, ignorers: [] });
+  const options = { plugins: null, excludedMutations, ignorers: [], legacyDecorators: false };
+  const result = await new Instrumenter(silentLogger()).instrument(inputs, options);
 
   const mutants: Mutant[] = [];
   const keys = new Set<string>();

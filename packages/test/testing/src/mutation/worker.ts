@@ -10,8 +10,6 @@ import type { Trial, TrialResult } from './test-process.js';
 import { mistakes, mutantId, wrongValue } from './wrong-value.js';
 
 type Body = (context: TestContext) => unknown;
-/** `passed` exists since Node.js 20.12, but is missing from the type declarations. */
-type FinishedContext = TestContext & { readonly passed?: boolean };
 
 /** The global through which Stryker's instrumented code is controlled. */
 const switches: {
@@ -49,7 +47,7 @@ async function run({ file, mutant, timeoutsMs }: Trial): Promise<TrialResult> {
   const registerTests = await loadFile(file);
   switches.currentTestId = 'hooks';
 
-  const started: { readonly index: number; readonly context: FinishedContext; ms: number }[] = [];
+  const started: { readonly index: number; readonly context: TestContext; ms: number }[] = [];
   let count = 0;
   addTest = (title, options, body) => {
     const index = count++;

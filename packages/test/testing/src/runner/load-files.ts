@@ -1,6 +1,6 @@
 // The entry point of a test process. Its arguments are compiled test files.
 import { createRequire } from 'node:module';
-import { after, afterEach, before, describe, type TestContext } from 'node:test';
+import { after, afterEach, before, describe } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { failureDetails, runCleanups } from '../runner-hooks.js';
 import { markFileStart } from './file-times.js';
@@ -11,10 +11,8 @@ const exitDeadlineMs = 20_000;
 const files = process.argv.splice(2);
 
 afterEach(async (context) => {
-  // The cast adds `TestContext.error`, which exists since Node.js 20.12 but is missing from the type declarations.
-  const { name, error } = context as TestContext & { readonly error: unknown };
-  if (!error) return;
-  for (const text of await failureDetails()) console.log(`\nAfter the failure of "${name}":\n${text}`);
+  if (!('error' in context) || !context.error) return;
+  for (const text of await failureDetails()) console.log(`\nAfter the failure of "${context.name}":\n${text}`);
 });
 
 if (files.length === 1) {

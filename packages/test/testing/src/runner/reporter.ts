@@ -18,7 +18,6 @@ function resultOf(event: Completion, name: string): TestResult | undefined {
     const cause: unknown = error.cause ?? error;
     return { name, outcome: 'failed', detail: typeof cause === 'string' ? cause : inspect(cause) };
   }
-  if (reason === 'test name does not match pattern') return undefined; // Node.js 22 and later omit such tests
   if (reason) return { name, outcome: 'skipped', detail: reason === true ? 'no reason given' : reason };
   return event.data.details.type === 'suite' ? undefined : { name, outcome: 'passed', detail: '' };
 }

@@ -21,7 +21,7 @@ export async function readTable(
   take: (page: Table) => void,
 ): Promise<string> {
   let needsObjects = false;
-  for (let next = ''; ; ) {
+  for (let next = ''; ;) {
     // The continue token already carries the resourceVersion.
     const query = new URLSearchParams(
       next === '' ? { limit: String(pageRows.first), ...asked } : { limit: String(pageRows.next) },

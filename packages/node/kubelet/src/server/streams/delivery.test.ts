@@ -68,6 +68,7 @@ async function serveForward(t: TestContext, query = 'port=80') {
   const sent = new PassThrough();
   const connect = async (port: number) => {
     if (port === 1) throw new Error('connection refused');
+    // @ts-expect-error The type declarations list only a pair of web streams.
     return Duplex.from({ readable: sent, writable: received });
   };
   const server = await serve(t, (upgrade) =>

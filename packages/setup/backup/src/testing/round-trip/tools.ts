@@ -23,7 +23,7 @@ export class Tools {
   #connection: ConnectionConfig | undefined;
 
   async start(): Promise<void> {
-    const { value } = await createInterface(this.#child.stdout)[Symbol.asyncIterator]().next();
+    const { value = '' } = await createInterface(this.#child.stdout)[Symbol.asyncIterator]().next();
     this.#kubeconfig = JSON.parse(value).kubeconfigPath;
     for (const [name, exitCode] of Object.entries(jobExitCodes)) {
       const params = [{ labels: { 'job-name': name } }, { exitCode }];

@@ -99,6 +99,7 @@ async function confirmOtherCas(
 
 function agentWith(tls: ConnectionOptions): Agent {
   return new Agent({
+    allowH2: false,
     connect: connectorOf((url) => dial(url, { tls, timeoutMs: slowDiscoveryTimeoutMs })),
     headersTimeout: slowDiscoveryTimeoutMs,
   });

@@ -4,7 +4,7 @@ import { requireRoomForStore } from './room.js';
 
 test('a snapshot is refused only if it would fill the disk, or start evictions', () => {
   const restore = (bavail: number, hasKubelet: boolean) => () => {
-    const disk = { type: 0, bsize: 2 ** 20, blocks: 100, bavail, bfree: bavail, files: 0, ffree: 0 };
+    const disk = { type: 0, bsize: 2 ** 20, frsize: 2 ** 20, blocks: 100, bavail, bfree: bavail, files: 0, ffree: 0 };
     requireRoomForStore('/data', 5 * 2 ** 20, hasKubelet, disk);
   };
   assert.throws(restore(18, true), /2 MiB more to stay above the node's eviction threshold/);

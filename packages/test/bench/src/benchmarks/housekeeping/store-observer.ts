@@ -21,7 +21,7 @@ export class StoreObserver {
     const variable = (name: string) => defined(env[`ETCDCTL_${name}`], `"flotilla env" sets ETCDCTL_${name}`);
     const file = (name: string) => readFileSync(variable(name));
     const [endpoint = ''] = variable('ENDPOINTS').split(',');
-    this.#client = new Pool(endpoint, { connect: { ca: file('CACERT'), cert: file('CERT'), key: file('KEY') } });
+    this.#client = new Pool(endpoint, { allowH2: false, connect: { ca: file('CACERT'), cert: file('CERT'), key: file('KEY') } });
     defer(() => this.#client.destroy());
   }
 

@@ -30,7 +30,7 @@ export async function measureGitOps(build: ServerOptions): Promise<Figures> {
 }
 
 function connect({ url, target: { ca, cert, key } }: ServerUnderTest): Pool {
-  const pool = new Pool(url, { connect: { ca, cert, key } });
+  const pool = new Pool(url, { allowH2: false, connect: { ca, cert, key } });
   defer(() => pool.destroy());
   return pool;
 }

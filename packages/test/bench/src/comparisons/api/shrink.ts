@@ -5,7 +5,7 @@
  */
 export async function shrink<T>(value: T, holds: (smaller: T) => Promise<boolean>): Promise<T> {
   let smallest = value;
-  for (let shrunk = true; shrunk; ) {
+  for (let shrunk = true; shrunk;) {
     shrunk = false;
     for (const path of placesOf(smallest)) {
       const smaller = structuredClone(smallest);

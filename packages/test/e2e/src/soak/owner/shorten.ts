@@ -12,7 +12,7 @@ export async function shorten(
 ): Promise<readonly Step[]> {
   let steps = failing;
   for (let size = steps.length - 1; size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
-    for (let start = 0; start + size < steps.length; ) {
+    for (let start = 0; start + size < steps.length;) {
       const candidate = steps.toSpliced(start, size);
       if (isSelfContained(candidate, failing) && (await stillFails(candidate))) steps = candidate;
       else start += size;

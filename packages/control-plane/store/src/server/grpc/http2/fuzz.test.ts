@@ -71,7 +71,7 @@ function answer(random: Random, client: ScriptedClient): void {
 function play(random: Random, frames: readonly Buffer[]): ScriptedClient {
   const client = new ScriptedClient(preface);
   const bytes = Buffer.concat(frames);
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const size = pick(random, [1, 3, 9, 30, 1_000, 100_000]);
     client.send(bytes.subarray(at, at + size));
     at += size;

@@ -83,7 +83,7 @@ export function huffmanDecode(bytes: Uint8Array): Buffer | undefined {
   // The output always fits, because no Huffman code is shorter than five bits.
   const out = Buffer.allocUnsafe(Math.floor(end / 5));
   let length = 0;
-  for (let at = 0; at < end; ) {
+  for (let at = 0; at < end;) {
     const { symbol, bits } = shortCodes[next8(bytes, at)] ?? findCode(next30(bytes, at));
     if (at + bits > end) return isPadding(bytes, end - at) ? out.subarray(0, length) : undefined;
     if (symbol === endOfString) return undefined;

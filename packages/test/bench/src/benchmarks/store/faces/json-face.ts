@@ -6,6 +6,7 @@ export async function openJsonFace({ endpoints, connections, credentials }: Face
   const pools = endpoints.map(
     (endpoint) =>
       new Pool(endpoint, {
+        allowH2: false,
         connections: Math.ceil(connections / endpoints.length),
         ...(credentials === undefined ? {} : { connect: { ...credentials } }),
       }),
