@@ -185,6 +185,7 @@ packageExtensionsChecksum: sha256-3MGTjzmjlgnhjcqVqzjDdnL5Y1xWwi2kaTEc0nFiVqM=
 
 patchedDependencies:
   tar-stream@3.3.0: 9868e308cae0725c2828c803b82005ad7457d6feb853133724bd5491f7a514ef
+  undici@8.14.1: 9aaa86ac4be22e307b5d7e67cdece74eb9c0f81eb4b2d80b9dcd7e09668f80aa
 
 importers:
 
@@ -418,7 +419,7 @@ importers:
         version: link:../../lib/process
       undici:
         specifier: 8.14.1
-        version: 8.14.1
+        version: 8.14.1(patch_hash=9aaa86ac4be22e307b5d7e67cdece74eb9c0f81eb4b2d80b9dcd7e09668f80aa)
     devDependencies:
       '@flotilla/testing':
         specifier: workspace:*
@@ -540,7 +541,7 @@ importers:
         version: 15.1.0
       undici:
         specifier: 8.14.1
-        version: 8.14.1
+        version: 8.14.1(patch_hash=9aaa86ac4be22e307b5d7e67cdece74eb9c0f81eb4b2d80b9dcd7e09668f80aa)
     devDependencies:
       '@flotilla/testing':
         specifier: workspace:*
@@ -607,7 +608,7 @@ importers:
         version: 15.1.3
       undici:
         specifier: 8.14.1
-        version: 8.14.1
+        version: 8.14.1(patch_hash=9aaa86ac4be22e307b5d7e67cdece74eb9c0f81eb4b2d80b9dcd7e09668f80aa)
       ws:
         specifier: 8.23.4
         version: 8.23.4
@@ -960,7 +961,7 @@ importers:
         version: link:../yaml
       undici:
         specifier: 8.14.1
-        version: 8.14.1
+        version: 8.14.1(patch_hash=9aaa86ac4be22e307b5d7e67cdece74eb9c0f81eb4b2d80b9dcd7e09668f80aa)
       ws:
         specifier: 8.23.4
         version: 8.23.4
@@ -1060,7 +1061,7 @@ importers:
         version: 2.8.11
       undici:
         specifier: 8.14.1
-        version: 8.14.1
+        version: 8.14.1(patch_hash=9aaa86ac4be22e307b5d7e67cdece74eb9c0f81eb4b2d80b9dcd7e09668f80aa)
     devDependencies:
       '@flotilla/process':
         specifier: workspace:*
@@ -1271,7 +1272,7 @@ importers:
         version: 3.3.0(patch_hash=9868e308cae0725c2828c803b82005ad7457d6feb853133724bd5491f7a514ef)(bare-buffer@3.7.5)
       undici:
         specifier: 8.14.1
-        version: 8.14.1
+        version: 8.14.1(patch_hash=9aaa86ac4be22e307b5d7e67cdece74eb9c0f81eb4b2d80b9dcd7e09668f80aa)
     devDependencies:
       '@flotilla/process':
         specifier: workspace:*
@@ -1557,7 +1558,7 @@ importers:
         version: 3.3.0(patch_hash=9868e308cae0725c2828c803b82005ad7457d6feb853133724bd5491f7a514ef)(bare-buffer@3.7.5)
       undici:
         specifier: 8.14.1
-        version: 8.14.1
+        version: 8.14.1(patch_hash=9aaa86ac4be22e307b5d7e67cdece74eb9c0f81eb4b2d80b9dcd7e09668f80aa)
     devDependencies:
       '@flotilla/testing':
         specifier: workspace:*
@@ -1760,7 +1761,7 @@ importers:
         version: 15.1.0
       undici:
         specifier: 8.14.1
-        version: 8.14.1
+        version: 8.14.1(patch_hash=9aaa86ac4be22e307b5d7e67cdece74eb9c0f81eb4b2d80b9dcd7e09668f80aa)
       yaml:
         specifier: 2.9.1
         version: 2.9.1
@@ -1855,7 +1856,7 @@ importers:
         version: 15.1.0
       undici:
         specifier: 8.14.1
-        version: 8.14.1
+        version: 8.14.1(patch_hash=9aaa86ac4be22e307b5d7e67cdece74eb9c0f81eb4b2d80b9dcd7e09668f80aa)
       ws:
         specifier: 8.23.4
         version: 8.23.4
@@ -4538,7 +4539,7 @@ snapshots:
       socks-proxy-agent: 10.1.1(supports-color@7.2.0)
       stream-buffers: 3.0.3
       tar-fs: 3.1.5(bare-buffer@3.7.5)
-      undici: 8.14.1
+      undici: 8.14.1(patch_hash=9aaa86ac4be22e307b5d7e67cdece74eb9c0f81eb4b2d80b9dcd7e09668f80aa)
       ws: 8.23.4
     transitivePeerDependencies:
       - bare-abort-controller
@@ -6076,7 +6077,7 @@ snapshots:
 
   undici-types@8.9.0: {}
 
-  undici@8.14.1: {}
+  undici@8.14.1(patch_hash=9aaa86ac4be22e307b5d7e67cdece74eb9c0f81eb4b2d80b9dcd7e09668f80aa): {}
 
   update-browserslist-db@1.4.1(browserslist@4.30.1):
     dependencies:

@@ -21,3 +21,5 @@ verifyDepsBeforeRun: false
 patchedDependencies:
   # As Go's archive/tar: binary PAX values (file capabilities) stay intact, hard links have no data, nothing is read after the end marker.
   tar-stream@3.3.0: packages/node/images/patches/tar-stream.patch
+  # A connection that ends while a slow reader has paused a complete response must not fail that response.
+  undici@8.14.1: packages/lib/http/patches/undici.patch

@@ -9,8 +9,8 @@ updates:
     groups:
       compatible:
         update-types: [minor, patch]
-        # Its patch names a version, so an update needs an edit and would block the group.
-        exclude-patterns: [tar-stream]
+        # Their patches name a version, so an update needs an edit and would block the group.
+        exclude-patterns: [tar-stream, undici]
     ignore:
       # The types are those of the supported Node.js.
       - dependency-name: "@types/node"

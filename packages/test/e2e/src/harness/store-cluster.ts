@@ -260,7 +260,7 @@ export class StoreMember {
       method,
       dispatcher: this.#options.agent,
       signal: AbortSignal.timeout(timeoutMs),
-      ...(body === undefined ? {} : { allowH2: false, body, headers: { 'content-type': 'application/json' } }),
+      ...(body === undefined ? {} : { body, headers: { 'content-type': 'application/json' } }),
     });
     const text = await response.body.text();
     if (response.statusCode !== 200) throw new Error(text);
