@@ -1,4 +1,5 @@
 import { createHash, X509Certificate } from 'node:crypto';
+import { isIP } from 'node:net';
 import { createSecureContext, type PeerCertificate, type SecureContext } from 'node:tls';
 import type { Secret } from '@flotilla/api';
 import type { BackendTls } from '../forward/backend.js';
@@ -28,7 +29,7 @@ export function backendTlsOf(validation: BackendValidation, identity: Secret | u
     key: createHash('sha256')
       .update(JSON.stringify([validation, identity?.data?.['tls.crt']]))
       .digest('hex'),
-    options: { servername: hostname, secureContext, checkServerIdentity, rejectUnauthorized: true },
+    options: { servername: isIP(hostname) === 0 ? hostname : '', secureContext, checkServerIdentity, rejectUnauthorized: true },
   };
 }
 

@@ -118,15 +118,11 @@ async function follow(route: Route, url: URL, options: DialOptions, signal: Abor
 
 async function secure(socket: Socket, url: URL, tls: ConnectionOptions | undefined, signal: AbortSignal): Promise<Socket> {
   if (url.protocol !== 'https:') return socket;
-  const host = urlHost(url);
+  const name = tls?.servername ?? urlHost(url);
+  // SNI cannot carry an address. Node.js then verifies the certificate against `host`.
+  const identity = { host: name || urlHost(url), servername: isIP(name) === 0 ? name : '' };
   try {
-    const secured = connectTls({
-      ...(isIP(host) === 0 && { servername: host }),
-      ALPNProtocols: ['http/1.1'],
-      ...tls,
-      host,
-      socket,
-    });
+    const secured = connectTls({ ALPNProtocols: ['http/1.1'], ...tls, ...identity, socket });
     return await handshake(secured, signal, () => once(secured, 'secureConnect'));
   } catch (error) {
     socket.destroy();

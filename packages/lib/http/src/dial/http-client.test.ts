@@ -56,6 +56,13 @@ test("the server's certificate is verified against its own name, not the proxy's
     await assert.rejects(get(`https://${host}`, [url]), { code: 'ERR_TLS_CERT_ALTNAME_INVALID' });
 });
 
+test("a server name that is an address is verified against the certificate's addresses", async (t) => {
+  const url = `https://${await listen(t, createTlsServer(pair, echo))}`;
+  const named = (servername: string) => get(url, [undefined], { tls: { ca: authority.pair.cert, servername } });
+  assert.match(await named('fd00::5'), /anonymous/);
+  await assert.rejects(named('192.0.2.1'), { code: 'ERR_TLS_CERT_ALTNAME_INVALID' });
+});
+
 test('a SOCKS5 proxy gets the password and resolves the name', async (t) => {
   const secure = await listen(t, createTlsServer(pair, echo));
   const received: string[] = [];

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { isIP } from 'node:net';
 import { connect } from 'node:tls';
 import { errorMessage } from '@flotilla/base';
 import { splitEndpoint } from '@flotilla/cluster';
@@ -8,7 +9,8 @@ import { connectTcp } from '@flotilla/system';
 import { discoveryTimeoutMs } from '../waiting/limits.js';
 
 /** @returns why the server at `host:port` does not prove that it has this name under the CA; undefined if it does */
-export async function identityProblem(endpoint: string, servername: string, caFile: string): Promise<string | undefined> {
+export async function identityProblem(endpoint: string, name: string, caFile: string): Promise<string | undefined> {
+  const servername = isIP(name) === 0 ? name : ''; // SNI cannot carry an address, so the endpoint's is verified.
   const socket = connect({ ...splitEndpoint(endpoint), servername, ca: readFileSync(caFile) });
   const cancel = systemClock.after(discoveryTimeoutMs, () => socket.destroy(new Error('no response')));
   try {

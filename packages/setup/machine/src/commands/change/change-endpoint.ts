@@ -60,7 +60,7 @@ function ofCluster(state: StateDir, machine: Machine, endpoint: string, wantedIp
     const current = facts.settings;
     const virtualIp = virtualIpAfter(current);
     if (current.controlPlaneEndpoint === endpoint && current.virtualIp === virtualIp)
-      return { ...facts, problem: await identityProblem(endpoint, isIPv4(host) ? '' : host, cert(state, certificateNames.ca)) };
+      return { ...facts, problem: await identityProblem(endpoint, host, cert(state, certificateNames.ca)) };
 
     const next = withEndpoint(current, planEndpoint(current, endpoint, virtualIp, [], 0));
     checkPool(next, '');
