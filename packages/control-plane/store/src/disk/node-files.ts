@@ -17,10 +17,15 @@ export function nodeFiles(folder: string): Files {
     },
     async open(name) {
       const handle = await open(join(folder, name), O_RDWR | O_DSYNC);
-      // A process killed during a write may have left unsynced bytes. Sync them, because they are
-      // treated as durable once they have been read.
-      await handle.datasync();
-      return new NodeAppendFile(handle, (await handle.stat()).size);
+      try {
+        // A process killed during a write may have left unsynced bytes. Sync them, because they are
+        // treated as durable once they have been read.
+        await handle.datasync();
+        return new NodeAppendFile(handle, (await handle.stat()).size);
+      } catch (error) {
+        await handle.close();
+        throw error;
+      }
     },
     remove: (name) => rm(join(folder, name)),
     async freeBytes() {

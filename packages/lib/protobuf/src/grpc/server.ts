@@ -69,6 +69,7 @@ export class GrpcServer {
     else if (Buffer.byteLength(path) <= socketPathBytesMax) this.#listener.listen(path);
     else {
       // The descriptor stays open, because closing the listener deletes the socket through the same path.
+      await this.#directory?.close(); // that of a failed attempt
       this.#directory = await open(dirname(path));
       this.#listener.listen(`/proc/self/fd/${this.#directory.fd}/${basename(path)}`);
     }
