@@ -51,7 +51,7 @@ unpack() {
   # Node.js needs libatomic, which minimal systems lack.
   case $("$staging/node/bin/node" --version 2>&1 || true) in *libatomic.so*) missing=" $libatomic"; install_missing '' 9>&- ;; esac
   "$staging/bin/flotilla" version >/dev/null ||
-    fail "the archive does not run on this $arch host, which needs glibc 2.28, libatomic and libstdc++; nothing was changed"
+    fail "the archive does not run on this $arch host, which needs glibc 2.28, libatomic and libstdc++; install what is missing and try again. Flotilla was not changed"
   # Files below lib/ get a library's SELinux type, with which systemd would run Node.js in its own confined domain.
   if selinuxenabled 2>/dev/null; then
     chcon -t bin_t "$staging/node/bin/node" || say 'Warning: failed to give Node.js the SELinux type bin_t; the service may not start'

@@ -245,7 +245,7 @@ test('install.sh installs libatomic if Node.js lacks it, also for an upgrade, an
   const install = `PATH="$PWD/path:$PATH" v1/install.sh --prefix usr --sha256 ${sha256Of(archive)}`;
   await assert.rejects(sh(`${install} --skip-packages`), {
     stdout: /packages: libatomic1/,
-    stderr: /libatomic.*nothing was changed/,
+    stderr: /libatomic.*Flotilla was not changed/,
   });
   await sh(`${install} upgrade plan`);
   assert.equal(read('log'), 'version\nupgrade plan\n');
