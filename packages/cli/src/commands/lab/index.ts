@@ -45,7 +45,9 @@ const slow = defineCommand<SelectionFlags>({
   arguments: '<processes-or-hosts...>',
   async run(names, options) {
     const client = control(options);
-    const hostNames = ((await client.hosts()) ?? []).map(({ name }) => name);
+    // A host whose supervisor is slow to respond is missing from the hosts, but its processes are listed.
+    const [hosts = [], processes = []] = await Promise.all([client.hosts(), client.processes()]);
+    const hostNames = [...hosts.map(({ name }) => name), ...processes.map(({ host }) => host)];
     for (const name of names) await (hostNames.includes(name) ? client.breakHost(name, 'slow') : client.act(name, 'slow'));
     return 0;
   },
