@@ -19,6 +19,7 @@ export { errorMessage } from './error-message.js';
 export { escapeHtml } from './escape-html.js';
 export { parseDurationNanos, parseGoDuration } from './go-duration.js';
 export { hasCode, ignoreCodes } from './ignore-codes.js';
+export { inBatches } from './in-batches.js';
 export {
   type Address,
   bitsOf,
@@ -58,6 +59,7 @@ export {
 } from './ip/ipv4-range.js';
 export { expandPool } from './ip/pool.js';
 export { urlHost } from './ip/url-host.js';
+export { LineSplitter, lineBatches } from './line-splitter.js';
 export { type Logger, silentLogger } from './logger.js';
 export { ManualClock } from './manual-clock.js';
 export { clockHint, networkErrorText } from './network-error.js';

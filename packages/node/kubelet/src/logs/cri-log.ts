@@ -1,28 +1,25 @@
+// Log text is held in Latin-1 strings, with one character per byte. They keep any bytes intact, and cost far less per line than Buffers.
+
 /** One record in the CRI log format. */
 interface LogRecord {
   /** The RFC 3339 timestamp with nanoseconds, exactly as it appears in the log file. */
   readonly time: string;
-  readonly stream: 'stdout' | 'stderr';
   /** The record is part of a longer line, so no newline follows it. */
   readonly partial: boolean;
-  readonly text: Buffer;
+  /** In Latin-1. */
+  readonly text: string;
 }
 
-const space = 0x20;
+const recordHead = /^([^ ]*) std(?:out|err) ([^ :]*)[^ ]* /;
 
 /**
- * @param line without its trailing newline
+ * @param line in Latin-1, without its trailing newline
  * @returns undefined if the line is not a valid record
  */
-export function parseLogLine(line: Buffer): LogRecord | undefined {
-  const first = line.indexOf(space);
-  const second = first < 0 ? -1 : line.indexOf(space, first + 1);
-  const third = second < 0 ? -1 : line.indexOf(space, second + 1);
-  if (third < 0) return undefined;
-  const stream = line.toString('latin1', first + 1, second);
-  if (stream !== 'stdout' && stream !== 'stderr') return undefined;
-  const tags = line.toString('latin1', second + 1, third).split(':');
-  return { time: line.toString('latin1', 0, first), stream, partial: tags[0] === 'P', text: line.subarray(third + 1) };
+export function parseLogLine(line: string): LogRecord | undefined {
+  const head = recordHead.exec(line);
+  if (head === null) return undefined;
+  return { time: head[1] ?? '', partial: head[2] === 'P', text: line.slice(head[0].length) };
 }
 
 export interface RenderOptions {
@@ -43,17 +40,19 @@ export class LogRenderer {
     this.#options = options;
   }
 
-  /** @returns undefined for an invalid record, or one older than `sinceMs` */
-  render(line: Buffer): Buffer | undefined {
-    const record = parseLogLine(line);
-    if (record === undefined) return undefined;
+  /** Omits invalid records, and those older than `sinceMs`. */
+  render(lines: readonly string[]): Buffer {
     const { sinceMs, timestamps } = this.#options;
-    if (sinceMs !== undefined && Date.parse(record.time) < sinceMs) return undefined;
-    const parts: Buffer[] = [];
-    if (timestamps && !this.#continued) parts.push(Buffer.from(`${record.time} `));
-    parts.push(record.text);
-    if (!record.partial) parts.push(Buffer.from('\n'));
-    this.#continued = record.partial;
-    return Buffer.concat(parts);
+    let output = '';
+    for (const line of lines) {
+      const record = parseLogLine(line);
+      if (record === undefined) continue;
+      if (sinceMs !== undefined && Date.parse(record.time) < sinceMs) continue;
+
+      if (timestamps && !this.#continued) output += `${record.time} `;
+      output += record.partial ? record.text : `${record.text}\n`;
+      this.#continued = record.partial;
+    }
+    return Buffer.from(output, 'latin1');
   }
 }

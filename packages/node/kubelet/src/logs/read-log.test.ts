@@ -82,7 +82,19 @@ test('tailLines is not exceeded when lines are appended during the read', async 
     seen.push(piece.toString());
     out.push(Buffer.from('more\n'));
   }
-  assert.deepEqual(seen, ['two\n', 'three\n']);
+  assert.equal(seen.join(''), 'two\nthree\n');
+});
+
+test('a long log comes in large pieces, with every byte unchanged', async (t) => {
+  const { path, writer } = await open(t);
+  const written = Buffer.concat(
+    Array.from({ length: 30_000 }, (_, i) => Buffer.from([0xff, 13, 0xc3, 0xa9, 32 + (i % 224), 10])),
+  );
+  writer.stream('stdout').push(written);
+  const source = { path, isRunning: async () => false, onChange: () => () => {} };
+  const pieces = await Array.fromAsync(readLog(source, all, new AbortController().signal));
+  assert.ok(Buffer.concat(pieces).equals(written));
+  assert.ok(pieces.length < 50, `${pieces.length} pieces`);
 });
 
 test('a log that does not exist yet is empty', async (t) => {
@@ -130,13 +142,13 @@ test('follow stops when the signal aborts', { timeout: 10_000 }, async (t) => {
 
 test('parses CRI log records and rejects malformed lines', () => {
   for (const [line, expected] of [
-    ['2026-01-01T00:00:00.000000000Z stdout F hello world', { stream: 'stdout', partial: false, text: 'hello world' }],
-    ['2026-01-01T00:00:00Z stderr P:x ', { stream: 'stderr', partial: true, text: '' }],
+    ['2026-01-01T00:00:00.000000000Z stdout F hello world', { partial: false, text: 'hello world' }],
+    ['2026-01-01T00:00:00Z stderr P:x ', { partial: true, text: '' }],
     ['2026-01-01T00:00:00Z stdin F x', undefined],
     ['nonsense', undefined],
   ] as const) {
-    const record = parseLogLine(Buffer.from(line));
-    assert.deepEqual(record && { stream: record.stream, partial: record.partial, text: record.text.toString() }, expected, line);
+    const record = parseLogLine(line);
+    assert.deepEqual(record && { partial: record.partial, text: record.text }, expected, line);
   }
 });
 

@@ -1,7 +1,7 @@
 import { type FSWatcher, watch } from 'node:fs';
 import { type FileHandle, lstat } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
-import { ignoreCodes } from '@flotilla/base';
+import { ignoreCodes, LineSplitter } from '@flotilla/base';
 import { findLogDirectory } from '@flotilla/runtimes';
 import { LogRenderer } from './cri-log.js';
 
@@ -41,23 +41,25 @@ export async function* readLog(
   const renderer = new LogRenderer(options);
   let budget = options.limitBytes ?? Number.POSITIVE_INFINITY;
   // Without `follow`, lines appended during the read must not push the result over `tailLines`.
-  let lines = options.follow ? Number.POSITIVE_INFINITY : (options.tailLines ?? Number.POSITIVE_INFINITY);
-  if (lines === 0) return;
-  for await (const line of logLines(source, options, signal)) {
-    const text = renderer.render(line);
-    const piece = text?.subarray(0, Math.min(text.length, budget));
-    if (piece !== undefined && piece.length > 0) yield piece;
-    budget -= piece?.length ?? 0;
-    if (budget <= 0 || --lines === 0) return;
+  let linesLeft = options.follow ? Number.POSITIVE_INFINITY : (options.tailLines ?? Number.POSITIVE_INFINITY);
+  if (linesLeft === 0) return;
+
+  for await (const lines of logLines(source, options, signal)) {
+    const piece = renderer.render(lines.slice(0, linesLeft));
+    if (piece.length > 0) yield piece.length > budget ? piece.subarray(0, budget) : piece;
+    budget -= piece.length;
+    linesLeft -= lines.length;
+    if (budget <= 0 || linesLeft <= 0) return;
   }
 }
 
-async function* logLines(source: LogSource, options: LogOptions, signal: AbortSignal): AsyncGenerator<Buffer, void, undefined> {
+/** Yields the complete lines of each read together. */
+async function* logLines(source: LogSource, options: LogOptions, signal: AbortSignal): AsyncGenerator<string[], void, undefined> {
   const changes = options.follow ? new ChangeWaiter(source, signal) : undefined;
   let file = await openIfExists(source.path);
   try {
     let position = file === undefined || options.tailLines === undefined ? 0 : await tailOffset(file, options.tailLines);
-    let rest: Buffer = Buffer.alloc(0);
+    let splitter = new LineSplitter();
 
     while (!signal.aborted) {
       changes?.arm();
@@ -66,15 +68,13 @@ async function* logLines(source: LogSource, options: LogOptions, signal: AbortSi
       const isRotated = await isReplaced(source.path, file);
       if (file !== undefined && (await file.stat()).size < position) {
         position = 0; // The file was truncated, for example by logrotate, so read it from the start.
-        rest = Buffer.alloc(0);
+        splitter = new LineSplitter();
       }
       for (;;) {
-        const chunk = file === undefined ? Buffer.alloc(0) : await readChunk(file, position);
+        const chunk = file === undefined ? '' : await readChunk(file, position);
         if (chunk.length === 0) break;
         position += chunk.length;
-        const { lines, tail } = splitLines(rest.length === 0 ? chunk : Buffer.concat([rest, chunk]));
-        rest = tail;
-        yield* lines;
+        yield splitter.push(chunk);
         if (signal.aborted) return;
       }
       const rotated = isRotated ? await openIfExists(source.path) : undefined;
@@ -159,10 +159,10 @@ async function isReplaced(path: string, current: FileHandle | undefined): Promis
   return there !== undefined && there.ino !== ours?.ino;
 }
 
-async function readChunk(file: FileHandle, position: number): Promise<Buffer> {
-  const buffer = Buffer.alloc(chunkBytes);
+async function readChunk(file: FileHandle, position: number): Promise<string> {
+  const buffer = Buffer.allocUnsafe(chunkBytes);
   const { bytesRead } = await file.read(buffer, 0, chunkBytes, position);
-  return buffer.subarray(0, bytesRead);
+  return buffer.toString('latin1', 0, bytesRead);
 }
 
 /** Scans backwards for the offset at which the last `lines` lines begin. */
@@ -181,14 +181,4 @@ async function tailOffset(file: FileHandle, lines: number): Promise<number> {
     end = start;
   }
   return 0;
-}
-
-function splitLines(data: Buffer): { lines: Buffer[]; tail: Buffer } {
-  const lines: Buffer[] = [];
-  let from = 0;
-  for (let end = data.indexOf(newline); end !== -1; end = data.indexOf(newline, from)) {
-    lines.push(data.subarray(from, end));
-    from = end + 1;
-  }
-  return { lines, tail: data.subarray(from) };
 }

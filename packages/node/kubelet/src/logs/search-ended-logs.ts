@@ -1,9 +1,8 @@
 import { createReadStream } from 'node:fs';
-import { createInterface } from 'node:readline';
 import { pipeline, type Readable } from 'node:stream';
 import { constants, createGunzip } from 'node:zlib';
 import { matchesRequirements, type Requirement } from '@flotilla/api';
-import { compareText } from '@flotilla/base';
+import { compareText, lineBatches } from '@flotilla/base';
 import { logSearchLimits } from '../limits.js';
 import { parseLogLine } from './cri-log.js';
 import type { ArchivedLogs } from './ended-logs.js';
@@ -39,16 +38,23 @@ export async function searchArchivedLogs(
   for (const { path, pod, container, atMs } of await logs.files(query.namespace)) {
     if (atMs < query.sinceMs || (query.pod ?? pod.name) !== pod.name || (query.container ?? container) !== container) continue;
     if (!matchesRequirements(query.labels, pod.labels)) continue;
-    const lines = createInterface({ input: openLog(path).setEncoding('latin1'), crlfDelay: Number.POSITIVE_INFINITY });
-    for await (const line of lines) {
+    for await (const lines of lineBatches(openLog(path).setEncoding('latin1'))) {
       signal.throwIfAborted();
-      const record = parseLogLine(Buffer.from(line, 'latin1'));
-      if (record === undefined || Date.parse(record.time) < query.sinceMs) continue;
-      const text = record.text.toString('utf8');
-      if (text.toLowerCase().includes(wanted)) found.add({ time: record.time, pod: pod.name, container, text });
+      for (const line of lines) {
+        const record = parseLogLine(line);
+        if (record === undefined) continue;
+        const text = decoded(record.text);
+        if (!text.toLowerCase().includes(wanted) || Date.parse(record.time) < query.sinceMs) continue;
+        // The timestamp is decoded too, because a slice would keep its whole chunk in memory.
+        found.add({ time: decoded(record.time), pod: pod.name, container, text });
+      }
     }
   }
   return found.sorted();
+}
+
+function decoded(latin1: string): string {
+  return Buffer.from(latin1, 'latin1').toString();
 }
 
 /** A compressed log that a power cut has truncated is read as far as it goes. */
