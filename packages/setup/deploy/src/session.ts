@@ -1,11 +1,9 @@
 import { hasReason, ignoreNotFound, type Persisted, type ResourceNames, StatusError } from '@flotilla/api';
-import { retry } from '@flotilla/base';
+import { inBatches, retry } from '@flotilla/base';
 import { type ApiClient, ConnectionError } from '@flotilla/client';
 import { type Named, nameIn } from './objects.js';
 import type { Redactor } from './redact.js';
 
-/** Bounds the requests that a large release has in flight. */
-const batchSize = 16;
 /** How long the API may be away. A restart takes seconds, and the election of a leader on a busy machine some more. */
 const outageMsMax = 120_000;
 const retryDelayMs = 500;
@@ -59,13 +57,6 @@ export async function listLive(
 ): Promise<readonly Live[] | undefined> {
   const list = await client.resource(type).list({ namespace, signal }).catch(ignoreForbidden);
   return list?.items.map((live) => ({ type, name: live.metadata.name, namespace: live.metadata.namespace, live }));
-}
-
-export async function inBatches<T, R>(items: readonly T[], map: (item: T) => Promise<R>): Promise<readonly R[]> {
-  const results: R[] = [];
-  for (let start = 0; start < items.length; start += batchSize)
-    results.push(...(await Promise.all(items.slice(start, start + batchSize).map(map))));
-  return results;
 }
 
 /** Whether the API is away, as opposed to failing one request, which a broken webhook causes. */

@@ -6,7 +6,9 @@ import { ConfigError, durationFlag, integerFlag } from '@flotilla/process';
 import { defineCommand } from '../command.js';
 import { addKubeconfigFlag, type KubeconfigFlags } from '../kubeconfig-flag.js';
 import { chooseContainer, choosePod, resolveSubject } from './choose-pod.js';
-import { type LogSearch, searchLogs } from './search-logs.js';
+import { type LogLine, type LogSearch, searchLogs } from './search-logs.js';
+
+const linesPerWrite = 1_000;
 
 type LogFlags = KubeconfigFlags & {
   readonly namespace?: string;
@@ -58,6 +60,7 @@ export const logs = defineCommand<LogFlags>({
         container: container ?? flags.container,
         selector: [found.selector, flags.selector].filter(Boolean).join(','),
         text: flags.grep ?? '',
+        tail: flags.tail === -1 ? undefined : flags.tail,
         sinceMs: flags.since ? client.clock.wallMs() - flags.since : undefined,
       };
 
@@ -71,19 +74,18 @@ export const logs = defineCommand<LogFlags>({
 });
 
 /** @returns whether the search found any line */
-async function print(client: ApiClient, search: LogSearch, { tail = -1, timestamps }: LogFlags): Promise<boolean> {
+async function print(client: ApiClient, search: LogSearch, { timestamps }: LogFlags): Promise<boolean> {
   const found = await searchLogs(client, search);
-  const counts = new Map<string, number>();
-  const newestFirst = [...found].reverse().filter(({ pod, container }) => {
-    const count = (counts.get(`${pod}/${container}`) ?? 0) + 1;
-    counts.set(`${pod}/${container}`, count);
-    return tail < 0 || count <= tail;
-  });
-
-  for (const { pod, container, time, text } of newestFirst.reverse()) {
-    const line = timestamps ? `${time} ${text}` : text;
-    console.log(search.pod === undefined ? `${pod}/${container} ${line}` : line);
+  const format = ({ pod, container, time, text }: LogLine) =>
+    `${search.pod === undefined ? `${pod}/${container} ` : ''}${timestamps ? `${time} ` : ''}${text}\n`;
+  function* pieces() {
+    for (let start = 0; start < found.length; start += linesPerWrite)
+      yield found
+        .slice(start, start + linesPerWrite)
+        .map(format)
+        .join('');
   }
+  await pipeline(pieces, process.stdout, { end: false });
   return found.length > 0;
 }
 
@@ -106,7 +108,7 @@ async function copy(client: ApiClient, search: LogSearch, flags: LogFlags): Prom
   const pod = search.pod ?? (await choosePod(client, namespace, search.selector));
   const query = {
     container: search.container ?? (await defaultContainer(client, namespace, pod)),
-    tailLines: flags.tail === -1 ? undefined : flags.tail,
+    tailLines: search.tail,
     sinceSeconds: flags.since ? Math.ceil(flags.since / 1_000) : undefined,
     follow: flags.follow || undefined,
     previous: flags.previous || undefined,

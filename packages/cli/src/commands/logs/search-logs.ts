@@ -1,5 +1,5 @@
-import { hasReason, type Pod, resourceTypes, StatusError } from '@flotilla/api';
-import { compareText } from '@flotilla/base';
+import { hasReason, resourceTypes, StatusError } from '@flotilla/api';
+import { compareText, errorMessage, inBatches, lineBatches } from '@flotilla/base';
 import { type ApiClient, resourcePath } from '@flotilla/client';
 
 export interface LogSearch {
@@ -11,6 +11,8 @@ export interface LogSearch {
   readonly sinceMs: number | undefined;
   /** A substring that lines must contain, case-insensitive. */
   readonly text: string;
+  /** How many of each container's last matching lines are wanted; undefined for all. */
+  readonly tail: number | undefined;
 }
 
 export interface LogLine {
@@ -26,8 +28,17 @@ export interface LogLine {
  * @throws StatusError if the user may not read logs
  */
 export async function searchLogs(client: ApiClient, search: LogSearch): Promise<readonly LogLine[]> {
-  const lines = [...(await linesOfGone(client, search)), ...(await linesOfPods(client, search))];
-  return lines.sort((a, b) => compareText(a.time, b.time));
+  const lines = (await Promise.all([linesOfGone(client, search), linesOfPods(client, search)])).flat().sort(byTime);
+  const { tail } = search;
+  if (tail === undefined) return lines;
+
+  // A container's earlier instances are among the deleted ones, so its lines may come from both sources.
+  const byContainer = Map.groupBy(lines, ({ pod, container }) => `${pod}/${container}`);
+  return [...byContainer.values()].flatMap((own) => own.slice(Math.max(0, own.length - tail))).sort(byTime);
+}
+
+function byTime(a: LogLine, b: LogLine): number {
+  return compareText(a.time, b.time);
 }
 
 async function linesOfGone(client: ApiClient, { namespace, pod = '-', selector, container, sinceMs, text }: LogSearch) {
@@ -54,32 +65,49 @@ async function linesOfGone(client: ApiClient, { namespace, pod = '-', selector, 
 }
 
 async function linesOfPods(client: ApiClient, search: LogSearch): Promise<readonly LogLine[]> {
-  const { namespace, pod, selector, container, sinceMs, text } = search;
+  const { namespace, pod, selector } = search;
   const fields = pod === undefined ? {} : { fieldSelector: `metadata.name=${pod}` };
   const { items } = await client.resource(resourceTypes.pods).list({ namespace, labelSelector: selector, ...fields });
-  const wanted = text.toLowerCase();
-  const found: LogLine[] = [];
-  for (const { metadata, spec } of items as readonly Pod[]) {
-    const { name = '' } = metadata;
-    for (const { name: containerName } of [...(spec.initContainers ?? []), ...spec.containers]) {
-      if (container !== undefined && container !== containerName) continue;
-      const path = resourcePath(resourceTypes.pods, namespace, name, 'log');
-      const sinceTime = sinceMs === undefined ? undefined : new Date(sinceMs).toISOString();
-      const log = await client
-        .requestText({ method: 'GET', path, query: { container: containerName, timestamps: true, sinceTime } })
-        .catch((error: unknown) => {
-          // The container has no log if it has not started or its pod was deleted.
-          if (error instanceof StatusError && [400, 404].includes(error.code)) return '';
-          throw error;
-        });
+  const containers = items
+    .flatMap(({ metadata, spec }) =>
+      [...(spec.initContainers ?? []), ...spec.containers].map(({ name }) => ({ pod: metadata.name, container: name })),
+    )
+    .filter(({ container }) => container === (search.container ?? container));
+  return (await inBatches(containers, (one) => linesOfContainer(client, one.pod, one.container, search))).flat();
+}
 
-      for (const line of log.split('\n')) {
+/** Filters the log as it arrives, so that only the wanted lines stay in memory. */
+async function linesOfContainer(client: ApiClient, pod: string, container: string, search: LogSearch): Promise<LogLine[]> {
+  const { namespace, sinceMs, tail } = search;
+  const wanted = search.text.toLowerCase();
+  const query = {
+    container,
+    timestamps: true,
+    sinceTime: sinceMs === undefined ? undefined : new Date(sinceMs).toISOString(),
+    // The node counts lines before they are filtered.
+    tailLines: wanted === '' ? tail : undefined,
+  };
+  const response = await client
+    .stream({ method: 'GET', path: resourcePath(resourceTypes.pods, namespace, pod, 'log'), query })
+    .catch((error: unknown) => {
+      // The container has no log if it has not started or its pod was deleted.
+      if (error instanceof StatusError && [400, 404].includes(error.code)) return undefined;
+      throw error;
+    });
+  if (response === undefined) return [];
+
+  const found: LogLine[] = [];
+  try {
+    for await (const lines of lineBatches(response.body.setEncoding('utf8'))) {
+      for (const line of lines) {
         const at = line.indexOf(' ');
-        const written = line.slice(at + 1);
-        if (at >= 0 && written.toLowerCase().includes(wanted))
-          found.push({ time: line.slice(0, at), pod: name, container: containerName, text: written });
+        const text = line.slice(at + 1);
+        if (at >= 0 && text.toLowerCase().includes(wanted)) found.push({ time: line.slice(0, at), pod, container, text });
       }
+      if (tail !== undefined) found.splice(0, found.length - tail);
     }
+  } catch (cause) {
+    throw new Error(`the log of ${pod}/${container} broke off: ${errorMessage(cause)}; try again`, { cause });
   }
   return found;
 }

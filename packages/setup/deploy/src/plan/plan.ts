@@ -1,5 +1,5 @@
 import { hasReason, type Job, type Persisted, StatusError } from '@flotilla/api';
-import { ConfigError } from '@flotilla/base';
+import { ConfigError, inBatches } from '@flotilla/base';
 import { isTransientError } from '@flotilla/client';
 import {
   fieldAt,
@@ -14,7 +14,7 @@ import {
   shortName,
 } from '../objects.js';
 import { lastAppliedOf } from '../record/snapshot.js';
-import { inBatches, readLive, type Session } from '../session.js';
+import { readLive, type Session } from '../session.js';
 import { listAutoscalers, scales } from './autoscalers.js';
 import { checkDependencies } from './dependencies.js';
 import type { Checks } from './dry-run.js';

@@ -1,9 +1,9 @@
 import type { Ingress, Persisted, Service } from '@flotilla/api';
-import { sleep } from '@flotilla/base';
+import { inBatches, sleep } from '@flotilla/base';
 import type { Finding } from '@flotilla/why';
 import { fieldAt, findSame, kindOf, listAt, type Named, nameIn, textAt } from '../objects.js';
 import type { Step } from '../plan/step.js';
-import { ignoreForbidden, inBatches, type Live, outlasting, readLive, type Session } from '../session.js';
+import { ignoreForbidden, type Live, outlasting, readLive, type Session } from '../session.js';
 import { findingsOf, NotReadyError } from '../wait/problems.js';
 import {
   type Entrance,
