@@ -29,10 +29,8 @@ export async function runCommand(argv: readonly string[]): Promise<never> {
     handleOutputErrors(first);
     process.on('uncaughtException', fail);
   }
-  // Help, completion and the suggestion for a mistyped command need all commands.
-  const wanted = Object.hasOwn(subcommands, first) && first !== 'completion' ? subcommands[first] : undefined;
   let exitCode = 0;
-  const program = await createProgram(wanted === undefined ? Object.values(subcommands) : [wanted], (code) => {
+  const program = await createProgram(loadersFor(first, rest), (code) => {
     exitCode = code;
   });
   const command = program.commands.find((one) => one.name() === first);
@@ -49,6 +47,20 @@ export async function runCommand(argv: readonly string[]): Promise<never> {
   await Promise.all([flush(process.stdout), flush(process.stderr)]);
   await setImmediate(); // Yield before exiting, because a failed write to standard output is reported asynchronously.
   process.exit(exitCode);
+}
+
+/** Loading all commands takes several times as long as Node.js' start. */
+function loadersFor(first: string, rest: readonly string[]): readonly (typeof subcommands)[string][] {
+  // Completion lists the flags of every command.
+  if (first === 'completion') return Object.values(subcommands);
+
+  const name = first === 'help' ? (rest[0] ?? '') : first;
+  const load = Object.hasOwn(subcommands, name) ? subcommands[name] : undefined;
+  if (load !== undefined) return [load];
+
+  // The overview, and the suggestion for a mistyped command, need only the names.
+  const listed = Object.keys(subcommands).filter((one) => Object.values(helpGroups).some((group) => one in group));
+  return listed.map((one) => async () => ({ name: one, description: '', subcommands: [] }));
 }
 
 /** @param onExit receives the exit code of the command that ran */
