@@ -13,6 +13,7 @@ import { benchGateway } from './gateway/bench-gateway.js';
 import { benchGrowth } from './growth/bench-growth.js';
 import { benchHousekeeping } from './housekeeping/bench-housekeeping.js';
 import { benchIdleMachine } from './idle-machine.js';
+import { benchInterfaces } from './interfaces/bench-interfaces.js';
 import { benchLeaks } from './leaks.js';
 import { benchLimits } from './limits.js';
 import { benchNetwork } from './network/bench-network.js';
@@ -42,6 +43,7 @@ const benchmarks = [
   benchHousekeeping,
   benchIdleMachine,
   benchIdleNode,
+  benchInterfaces,
   benchLeaks,
   benchLimits,
   benchNetwork,

@@ -19,6 +19,8 @@ export interface NodeFiles {
   readonly pauseImage: string;
   /** The `flotilla` program that runs Flotilla's kubelet. */
   readonly bundle: string;
+  /** More fields of the `KubeletConfiguration`. */
+  readonly settings: object;
 }
 
 /**
@@ -116,6 +118,7 @@ export class NodeUnderTest {
       staticPodPath: this.manifests,
       containerRuntimeEndpoint,
       ...more,
+      ...this.#files.settings,
     });
   }
 }

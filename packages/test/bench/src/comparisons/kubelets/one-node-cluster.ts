@@ -16,13 +16,15 @@ export interface ClusterOptions {
   readonly kubelet?: string | undefined;
   /** The `flotilla` program that runs Flotilla's kubelet; this checkout's by default. */
   readonly bundle?: string;
+  /** More fields of the `KubeletConfiguration`. */
+  readonly settings?: object;
   /** The directory for log files. */
   readonly folder: string;
 }
 
 /** Runs a Flotilla control plane, a registry, and one node, which is this machine. */
 export async function withOneNodeCluster<T>(
-  { kubelet, folder, bundle = flotillaBundle }: ClusterOptions,
+  { kubelet, folder, settings = {}, bundle = flotillaBundle }: ClusterOptions,
   machine: OwnMachine,
   use: (cluster: ObservedCluster, place: PodPlace) => Promise<T>,
 ): Promise<T> {
@@ -35,7 +37,7 @@ export async function withOneNodeCluster<T>(
   await cluster.start();
   await pushImages(registry.url, machine.folder);
   const certificate = server.issue({ commonName: `system:node:${nodeName}`, hosts: [machine.address] });
-  const files = { machine, kubeconfig, folder, authority, certificate, bundle, pauseImage: `${registry.host}/pause:1` };
+  const files = { machine, kubeconfig, folder, authority, certificate, bundle, settings, pauseImage: `${registry.host}/pause:1` };
   const node = new NodeUnderTest(kubelet, files);
   await nodeIsReady(client, node);
   const result = await use(cluster, { registry: registry.host, kubeconfig, manifests: node.manifests });

@@ -1,0 +1,103 @@
+import { kinds, type PodSpec } from '@flotilla/api';
+import type { ApiClient } from '@flotilla/client';
+import { output } from '@flotilla/e2e/harness/command.js';
+import { eventually, flotillaBundle } from '@flotilla/testing';
+import type { PodPlace } from '../../comparisons/kubelets/pod-scenario.js';
+import { defer } from '../../support/cleanup.js';
+import { rssRiseBytes, treeCpuMs } from '../harness/process-usage.js';
+import { mebibyte } from '../harness/units.js';
+
+const namespace = 'default';
+const timeoutMs = 300_000;
+
+interface PodOptions {
+  readonly image?: string;
+  readonly labels?: Readonly<Record<string, string>>;
+  /** Mounted at `/data`. */
+  readonly volume?: Omit<NonNullable<PodSpec['volumes']>[number], 'name'>;
+}
+
+/** A user's shell on a sandboxed node, in which `kubectl` and `flotilla` reach the cluster, and the figures measured in it. */
+export class UserSession {
+  readonly figures: Record<string, number> = {};
+  readonly client: ApiClient;
+  readonly place: PodPlace;
+  /** The working directory. */
+  readonly folder: string;
+  readonly #bundle: string;
+  #pods = 0;
+
+  private constructor(client: ApiClient, place: PodPlace, folder: string, bundle: string) {
+    this.client = client;
+    this.place = place;
+    this.folder = folder;
+    this.#bundle = bundle;
+  }
+
+  static async open(client: ApiClient, place: PodPlace, folder: string, bundle = flotillaBundle): Promise<UserSession> {
+    const session = new UserSession(client, place, folder, bundle);
+    await eventually('pods can be created', () => client.resource(kinds.serviceAccounts).get('default', { namespace }));
+    // This pulls the image, and fills the caches of both clients.
+    await session.sh(`kubectl logs ${await session.startPod('echo')}; flotilla get pods; flotilla --help`);
+    return session;
+  }
+
+  /** @returns the script's output, without the surrounding white space */
+  async sh(script: string): Promise<string> {
+    const programs = 'flotilla() { node "$FLOTILLA" "$@"; }';
+    const env = { FLOTILLA: this.#bundle, KUBECONFIG: this.place.kubeconfig, HOME: this.folder };
+    return (
+      await output('bash', ['-eo', 'pipefail', '-c', `${programs}; ${script}`], { env, cwd: this.folder, timeoutMs })
+    ).trim();
+  }
+
+  /**
+   * Starts a pod that runs a script and then sleeps, and waits until it is running. It is deleted when the scope ends.
+   * @returns its name
+   */
+  async startPod(script: string, { image = 'busybox:1', labels = {}, volume }: PodOptions = {}): Promise<string> {
+    const name = `pod-${++this.#pods}`;
+    const pods = this.client.resource(kinds.pods);
+    const container = { name: 'main', image: `${this.place.registry}/${image}`, command: ['sh', '-c', `${script}; sleep 3600`] };
+    const spec = {
+      containers: [{ ...container, volumeMounts: volume === undefined ? [] : [{ name: 'data', mountPath: '/data' }] }],
+      volumes: volume === undefined ? [] : [{ name: 'data', ...volume }],
+      terminationGracePeriodSeconds: 1,
+    };
+    await pods.create({ metadata: { name, namespace, labels }, spec });
+    const exists = () =>
+      pods.get(name, { namespace }).then(
+        () => true,
+        () => false,
+      );
+    defer(async () => {
+      await pods.delete(name, { namespace });
+      await eventually(`${name} is gone`, async () => !(await exists()), timeoutMs);
+    });
+    await eventually(`${name} runs`, async () => (await pods.get(name, { namespace })).status?.phase === 'Running', timeoutMs);
+    return name;
+  }
+
+  /** Records the time that `work` takes, and the CPU time of all processes of the machine meanwhile, clients included. */
+  async time(title: string, work: () => Promise<unknown>): Promise<void> {
+    const startCpuMs = treeCpuMs(1);
+    const startMs = performance.now();
+    await work();
+    this.figures[`${title}, s`] = (performance.now() - startMs) / 1_000;
+    this.figures[`${title}, CPU s`] = (treeCpuMs(1) - startCpuMs) / 1_000;
+  }
+
+  /** Times a script. @throws Error unless it prints `expected`, which shows that it has done all the work */
+  timeScript(title: string, script: string, expected: number): Promise<void> {
+    return this.time(title, async () => {
+      const printed = await this.sh(script);
+      if (printed !== String(expected)) throw new Error(`"${script}" printed ${printed}, not ${expected}`);
+    });
+  }
+
+  /** Records how far the kubelet's memory rises during `work`. */
+  async watchKubeletMemory(title: string, work: () => Promise<unknown>): Promise<void> {
+    const kubelet = Number(await output('pgrep', ['--oldest', '--full', '--', '--hostname-override']));
+    this.figures[`${title}, kubelet MiB`] = (await rssRiseBytes(kubelet, work)) / mebibyte;
+  }
+}
