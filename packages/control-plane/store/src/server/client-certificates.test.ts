@@ -40,7 +40,7 @@ test('a trusted CA alone makes every protocol require a client certificate', { t
   const { ca } = clientTls();
   await assert.rejects(ask(url, { ca }), refused, 'JSON gateway');
   await assert.rejects(once(new WebSocket(url.replace('https', 'wss') + nativePath, nativeProtocol, { ca }), 'open'), refused);
-  const session = connect(url, { ca });
+  const session = connect(url, { ca }).on('error', () => {}); // The request gets the same error.
   t.after(() => session.destroy());
   await assert.rejects(once(session.request({ ':method': 'POST', ':path': '/etcdserverpb.KV/Range' }), 'response'), refused);
 });

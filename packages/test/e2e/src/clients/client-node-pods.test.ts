@@ -124,7 +124,7 @@ test('cp copies a file to the pod, and exec reads it back', async () => {
   await execute(['mkdir', 'copied']);
   await new Cp(config).cpToPod(namespace, pod, 'main', folder, 'copied');
   // Poll, because `cpToPod` returns before the copy is complete. Read the file with exec, because `cpFromPod`
-  // is broken in @kubernetes/client-node 1.4.0.
+  // does not wait either.
   await eventually('the file is copied', async () =>
     assert.equal((await execute(['stat', '-c', '%s', 'copied/data'])).stdout, '1000000\n'),
   );
@@ -152,6 +152,8 @@ test('log supports tailLines and follow, and fails for an unknown container', as
   assert.deepEqual(lines.toSorted(), ['got one', 'heard one']);
   await eventually('the last log line arrives', () => assert.match(tail.text(), new RegExp(`^\\d{4}-\\S+Z ${lines.at(-1)}\n$`)));
   const followed = collected();
+  // The client reports an abort as an error of the stream that it pipes, and does not handle that itself.
+  followed.stream.on('pipe', (source) => source.on('error', () => {}));
   const following = await log.log(namespace, pod, 'serves', followed.stream, { follow: true, sinceSeconds: 1_000 });
   try {
     await eventually('the existing log lines arrive', () => assert.match(followed.text(), /url:\/\n.*response:200/));
