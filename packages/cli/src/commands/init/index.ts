@@ -124,7 +124,7 @@ export const init = defineCommand<Flags>({
         'key that encrypts the uploaded certificates for additional control planes (default: a new one)',
       )
       .option('--no-upload-certs', 'do not upload the certificates; no other control plane can join until "certs upload"')
-      .option('--upload-certs', 'upload the certificates, which is the default');
+      .option('--upload-certs', 'upload the certificates', true);
     listFlag(command, 'apiserver-cert-extra-sans', "additional names and addresses in the API server's certificate");
     listFlag(command, 'store-hosts', 'addresses of the hosts that "init-store" set up; control planes then run no store member');
     listFlag(

@@ -188,6 +188,7 @@ test('serves grpc-js over TLS with gzip-compressed requests', { timeout }, async
   const { ca, cert, key } = clientTls();
   const client = new GrpcClient(`127.0.0.1:${server.port}`, credentials.createSsl(ca, key, cert), {
     'grpc.default_compression_algorithm': 2, // gzip
+    'grpc.ssl_target_name_override': 'localhost', // The library would send the address as SNI, which Node.js refuses.
   });
   await client.call(`${kv}/Put`, { key: bytes('a'), value: Buffer.alloc(100_000, 'z') });
   const [found] = (await client.call(`${kv}/Range`, { key: bytes('a') }))['kvs'] as { value: Buffer }[];
