@@ -49,6 +49,15 @@ for (const name of ['scheduler', 'controller-manager', 'metrics', 'proxy'])
     assert.equal(sources.match(/.*\/(re2js|ajv)\/.*/g), null);
   });
 
+for (const command of ['get', 'logs', 'delete'])
+  test(`flotilla ${command} does not load the libraries of the API server's validation`, async () => {
+    const script = `process.on('exit', () => console.error(Object.keys(require.cache).join('\\n'))); require(process.argv[1])`;
+    const { stderr } = await promisify(execFile)(process.execPath, ['--eval', script, bundle, command, '--help']);
+    const sources = sourcesOf(stderr.split('\n').map((path) => basename(path))).join('\n');
+    assert.ok(sources.includes(`/commands/${command}/index.ts`));
+    assert.equal(sources.match(/.*\/(re2js|ajv)\/.*/g), null);
+  });
+
 test('each cipher is in one chunk with the helpers of its inner loop', () => {
   const chunks = readdirSync(folder).map((file) => sourcesOf([file]).join('\n'));
   const withCiphers = chunks.filter((sources) => /@noble\/ciphers\/(salsa|chacha)\.js/.test(sources));

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ApiClient } from '@flotilla/client';
 import { resourceMapper } from '@flotilla/cluster';
-import { findResource } from './resources.js';
+import { findResource } from './find-resource.js';
+import { resourceFinder } from './resources.js';
 
 function setUp() {
   const kinds = ['Widget'];
@@ -30,4 +31,17 @@ test('built-in resources are found without discovery', async () => {
   for (const word of ['deploy', 'Deployment', 'deployments.apps', 'deployments.v1.apps'])
     assert.equal((await findResource(client, word)).plural, 'deployments');
   assert.deepEqual(paths, []);
+});
+
+test('two requests find every resource by its singular, short name or category', async () => {
+  const paths: string[] = [];
+  const names = { resource: 'mice', singularResource: 'mouse', shortNames: ['mo'], categories: ['all'] };
+  const versions = [{ version: 'v1', resources: [{ ...names, responseKind: { kind: 'Rodent' }, scope: 'Namespaced' }] }];
+  const request = async ({ path }: { readonly path: string }) => {
+    paths.push(path);
+    return { kind: 'APIGroupDiscoveryList', items: path === '/apis' ? [{ metadata: { name: 'example.com' }, versions }] : [] };
+  };
+  const find = await resourceFinder({ request } as unknown as ApiClient);
+  for (const word of ['mice', 'mouse', 'mo', 'rodent', 'all']) assert.equal(find(word)[0]?.plural, 'mice');
+  assert.deepEqual(paths, ['/api', '/apis']);
 });

@@ -1,5 +1,5 @@
-import { definitions, type ResourceNames } from '@flotilla/api';
-import { type ApiClient, discover, type ServedResource } from '@flotilla/client';
+import type { ResourceNames } from '@flotilla/api';
+import { type ApiClient, discoverAggregated, type ServedResource } from '@flotilla/client';
 import { ConfigError } from '@flotilla/process';
 
 const discoveryTimeoutMs = 30_000;
@@ -9,7 +9,7 @@ const discoveryTimeoutMs = 30_000;
  *   It throws a ConfigError with kubectl's message.
  */
 export async function resourceFinder(client: ApiClient): Promise<(word: string) => readonly ServedResource[]> {
-  const { resources, failed } = await discover(client, AbortSignal.timeout(discoveryTimeoutMs));
+  const { resources, failed } = await discoverAggregated(client, AbortSignal.timeout(discoveryTimeoutMs));
   return (word) => {
     const inCategory = resources.filter(({ categories }) => categories?.includes(word));
     const found = inCategory.length > 0 ? inCategory : resources.filter((resource) => isNamed(resource, word)).slice(0, 1);
@@ -19,18 +19,9 @@ export async function resourceFinder(client: ApiClient): Promise<(word: string) 
   };
 }
 
-/** Finds one resource by name. A built-in one needs no discovery, so it is found even if an aggregated API is down. */
-export async function findResource(client: ApiClient, word: string): Promise<ResourceNames> {
-  const builtIn = definitions.find((definition) => isNamed(definition, word));
-  if (builtIn !== undefined) return builtIn;
-  const [found, ...more] = (await resourceFinder(client))(word);
-  if (found === undefined || more.length > 0) throw new ConfigError(`"${word}" names several kinds; specify one`);
-  return found;
-}
-
 type Names = Pick<ServedResource, 'group' | 'version' | 'kind' | 'plural' | 'singular' | 'shortNames'>;
 
-function isNamed({ group, version, kind, plural, singular, shortNames = [] }: Names, word: string): boolean {
+export function isNamed({ group, version, kind, plural, singular, shortNames = [] }: Names, word: string): boolean {
   const [name = '', ...suffix] = word.toLowerCase().split('.');
   const inGroup = suffix.length === 0 || [group, `${version}.${group}`].includes(suffix.join('.'));
   return inGroup && [plural, singular, kind.toLowerCase(), ...shortNames].includes(name);

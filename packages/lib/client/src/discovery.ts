@@ -52,6 +52,9 @@ interface AggregatedVersion {
     readonly resource: string;
     readonly responseKind?: { readonly kind?: string };
     readonly scope: string;
+    readonly singularResource?: string;
+    readonly shortNames?: readonly string[] | null;
+    readonly categories?: readonly string[] | null;
     readonly verbs?: readonly string[] | null;
   }[];
 }
@@ -115,9 +118,15 @@ export async function discoverAggregated(client: ApiClient, signal: AbortSignal,
         failed.set(`${group}/${version}`, new Error(`stale GroupVersion discovery: ${group}/${version}`));
         continue;
       }
-      for (const { resource: plural, responseKind, scope, verbs } of resources) {
+      for (const { resource: plural, responseKind, scope, verbs, singularResource, shortNames, categories } of resources) {
         const kind = responseKind?.kind; // absent if only subresources are served
-        if (kind) found.push({ group, version, plural, kind, namespaced: scope === 'Namespaced', verbs: verbs ?? [] });
+        if (!kind) continue;
+        const names = {
+          singular: singularResource || kind.toLowerCase(),
+          shortNames: shortNames ?? [],
+          categories: categories ?? [],
+        };
+        found.push({ group, version, plural, kind, namespaced: scope === 'Namespaced', verbs: verbs ?? [], ...names });
       }
     }
   }

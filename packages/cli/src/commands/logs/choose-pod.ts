@@ -2,7 +2,6 @@ import { type KubernetesObject, type LabelSelector, labelSelectorText, type Pod,
 import { compareText } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { ConfigError } from '@flotilla/process';
-import { findResource } from '../../resources.js';
 
 const defaultContainerAnnotation = 'kubectl.kubernetes.io/default-container';
 /** The kinds whose selector is a map of labels. */
@@ -20,7 +19,10 @@ export async function resolveSubject(
 ): Promise<{ readonly pod?: string; readonly selector?: string }> {
   const [, kind, name] = /^(?:([^/]+)\/)?([^/]+)$/.exec(subject) ?? [];
   if (name === undefined) throw new ConfigError(`"${subject}" is neither a pod's name nor KIND/NAME`);
-  const type = await findResource(client, kind ?? 'pods');
+  if (kind === undefined) return { pod: name };
+
+  const { findResource } = await import('../../find-resource.js');
+  const type = await findResource(client, kind);
   if (type.kind === 'Pod') return { pod: name };
 
   const { spec } = await client.resource<Selecting>(type).get(name, { namespace });

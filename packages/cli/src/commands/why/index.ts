@@ -4,7 +4,7 @@ import { openCluster, StateDir } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
 import { diagnose, diagnoseCluster, diagnoseConnection, type Report, renderReport, renderWarnings } from '@flotilla/why';
 import { withSelectedCluster } from '../../cluster-name.js';
-import { findResource } from '../../resources.js';
+import { findResource } from '../../find-resource.js';
 import { renderColumns } from '../columns.js';
 import { defineCommand } from '../command.js';
 import { hostWarnings } from '../host-warnings.js';

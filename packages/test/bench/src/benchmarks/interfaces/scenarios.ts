@@ -44,6 +44,12 @@ async function logs(session: UserSession, scale: number): Promise<void> {
 
   const whole = `kubectl logs of ${size}`;
   await session.watchKubeletMemory(whole, () => session.timeScript(whole, `kubectl logs ${pod} | wc -l`, lines));
+  // kubectl logs writes each line separately, which takes more CPU time than the servers do.
+  await session.timeScript(
+    `kubectl get --raw of a ${size} log`,
+    `kubectl get --raw /api/v1/namespaces/default/pods/${pod}/log | wc -l`,
+    lines,
+  );
   await session.timeScript(`flotilla logs of ${size}`, `flotilla logs ${pod} | wc -l`, lines);
   await session.timeScript(`kubectl logs --tail 100 of ${size}`, `kubectl logs ${pod} --tail 100 | wc -l`, 100);
   await session.timeScript(`flotilla logs --grep in ${size}`, `flotilla logs ${pod} --grep LAST | wc -l`, 1);
