@@ -84,10 +84,14 @@ test('the same seed produces the same history', async () => {
 
 for (const { name, broken } of mutations) {
   test(`the checkers detect the injected bug: ${name}`, async () => {
+    // A bug may break several invariants, and the seed decides which breaks first.
+    const others = [];
     for (const seed of seedsFrom(1, 20)) {
       const result = await run({ seed, members: 3, mutation: name });
-      if ('failure' in result) return assert.match(result.failure, broken);
+      if (!('failure' in result)) continue;
+      if (broken.test(result.failure)) return;
+      others.push(result.failure);
     }
-    assert.fail('twenty seeds did not show it');
+    assert.fail(`twenty seeds did not break ${broken}; other failures: ${others.join('; ')}`);
   });
 }
