@@ -115,8 +115,8 @@ export const credentialBytesMax = 512;
 /** Event messages are truncated to this length. */
 export const eventMessageMax = 1_024;
 /**
- * The buffer limit of an HTTP/2 connection, above which Node.js resets new streams. The default of
- * 10 MB is too low, because each stream may buffer a chunk.
+ * The buffer limit of an HTTP/2 connection, above which Node.js resets new streams and stops receiving. The default of
+ * 10 MB is too low, because each stream may buffer a chunk to send, and a window of unread data.
  */
 export const sessionMegabytesMax = 256;
 

@@ -7,6 +7,7 @@ import { type TestContext, test } from 'node:test';
 import { ManualClock } from '@flotilla/base';
 import { until } from '@flotilla/testing';
 import { http2Server } from '../connections/http-servers.js';
+import { sessionMegabytesMax } from '../limits.js';
 import { testDialer } from '../testing/test-dialer.js';
 import { Forwarder } from './forwarder.js';
 import { backlogCheckMs, busyMs, initialWindowSize, ReceiveWindows } from './receive-windows.js';
@@ -46,7 +47,7 @@ function dial(t: TestContext, port: number) {
 async function start(t: TestContext, limits?: ConstructorParameters<typeof ReceiveWindows>[1]) {
   const clock = new ManualClock();
   const windows = new ReceiveWindows(clock, limits);
-  const server = createServer({ settings: { initialWindowSize } });
+  const server = createServer({ settings: { initialWindowSize }, maxSessionMemory: sessionMegabytesMax });
   server.on('session', (session) => session.on('stream', windows.manage(session)));
   const port = await listenFarAway(t, server);
 

@@ -10,7 +10,7 @@ const windowBytesMax = 8 * mebibyte;
 const growthFactor = 4;
 /** The window that each millisecond of round trip needs at 1 Gbit/s. A nearby peer gains nothing from more. */
 const windowBytesPerMs = 250_000;
-/** Node.js renews this window as data arrives, read or not. So it bounds no memory, and a stalled stream cannot use it up. */
+/** Node.js renews this window as data arrives, read or not, up to `sessionMegabytesMax`. So a stalled stream cannot use it up. */
 const connectionWindowBytes = 2 * windowBytesMax;
 /** What a stream can hold without a wider window: that window, Node's read buffer, and the frame that overfills it. */
 const ordinaryBufferBytes = 3 * initialWindowSize;
