@@ -29,7 +29,7 @@ export const entrySources = Object.fromEntries(
 
 /** How sources become JavaScript, in the bundles and in `dist/` alike. The options match tsconfig.base.json. */
 export const transform = {
-  target: 'es2025',
+  target: 'node26',
   typescript: { onlyRemoveTypeImports: true },
   jsx: { runtime: 'automatic', importSource: 'preact' },
 };

@@ -17,6 +17,7 @@ const output = join(page, 'bundle');
 export async function buildPage(inputOptions) {
   const result = await build({
     ...inputOptions,
+    transform: { ...inputOptions.transform, target: 'es2024' },
     input: [join(page, 'src/main.tsx'), join(page, 'src/terminal.ts')],
     output: { dir: output, cleanDir: true, minify: true, comments: false },
   });
