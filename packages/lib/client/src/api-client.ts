@@ -78,9 +78,9 @@ export class ApiClient {
     }
   }
 
-  /** Streams the response body, as for following logs. Throws like `request`. */
+  /** Streams the response body, as for following logs. With `streaming: false`, a body that stalls still times out. Throws like `request`. */
   stream(request: RawRequest): Promise<RawResponse> {
-    return this.#answer({ ...request, streaming: true });
+    return this.#answer({ ...request, streaming: request.streaming ?? true });
   }
 
   /** Closes every connection. In-flight requests fail. */

@@ -11,7 +11,7 @@ import { type LogSearch, searchLogs } from './search-logs.js';
 const logs: Record<string, string[]> = { a: ['1 één', '3 error', '5 ok', '7 ok'], b: ['2 Error', '4 error', '6 ok'] };
 
 /** An API server with the pods of `logs`, and a line of an earlier instance of `b`. It cuts its answers within a character. */
-async function setUp(t: TestContext) {
+async function setUp(t: TestContext, breaks = 0) {
   const tails: (string | null)[] = [];
   const server = createServer(async ({ url = '' }, response) => {
     const { pathname, searchParams } = new URL(url, 'http://api');
@@ -22,8 +22,9 @@ async function setUp(t: TestContext) {
     tails.push(searchParams.get('tailLines'));
     const body = Buffer.from(`${logs[pod]?.slice(-Number(searchParams.get('tailLines'))).join('\n')}\n`);
     response.write(body.subarray(0, 3));
-    await sleep(5);
-    response.end(body.subarray(3));
+    await sleep(20);
+    if (pod === 'a' && breaks-- > 0) response.destroy();
+    else response.end(body.subarray(3));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const connection = { servers: [`http://127.0.0.1:${(server.address() as AddressInfo).port}`] };
@@ -50,4 +51,9 @@ test('--tail asks the nodes for only that many lines', async (t) => {
 test('with --grep, --tail counts the matching lines of each container', async (t) => {
   const { search } = await setUp(t);
   assert.deepEqual(await search({ text: 'ERROR', tail: 2 }), ['b Error', 'a error', 'b error']);
+});
+
+test('a log that breaks off is read again once, and is never taken for complete', async (t) => {
+  assert.deepEqual(await (await setUp(t, 1)).search({ text: 'ok' }), ['a ok', 'b ok', 'a ok']);
+  await assert.rejects((await setUp(t, 2)).search({}), /the log of a\/web broke off/);
 });

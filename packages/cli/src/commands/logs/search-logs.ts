@@ -73,8 +73,15 @@ async function linesOfPods(client: ApiClient, search: LogSearch): Promise<readon
       [...(spec.initContainers ?? []), ...spec.containers].map(({ name }) => ({ pod: metadata.name, container: name })),
     )
     .filter(({ container }) => container === (search.container ?? container));
-  return (await inBatches(containers, (one) => linesOfContainer(client, one.pod, one.container, search))).flat();
+  const found = await inBatches(containers, (one) => {
+    const read = () => linesOfContainer(client, one.pod, one.container, search);
+    // A restart of the API server breaks the response off.
+    return read().catch((error: unknown) => (error instanceof BrokenLogError ? read() : Promise.reject(error)));
+  });
+  return found.flat();
 }
+
+class BrokenLogError extends Error {}
 
 /** Filters the log as it arrives, so that only the wanted lines stay in memory. */
 async function linesOfContainer(client: ApiClient, pod: string, container: string, search: LogSearch): Promise<LogLine[]> {
@@ -88,7 +95,7 @@ async function linesOfContainer(client: ApiClient, pod: string, container: strin
     tailLines: wanted === '' ? tail : undefined,
   };
   const response = await client
-    .stream({ method: 'GET', path: resourcePath(resourceTypes.pods, namespace, pod, 'log'), query })
+    .stream({ method: 'GET', path: resourcePath(resourceTypes.pods, namespace, pod, 'log'), query, streaming: false })
     .catch((error: unknown) => {
       // The container has no log if it has not started or its pod was deleted.
       if (error instanceof StatusError && [400, 404].includes(error.code)) return undefined;
@@ -101,13 +108,15 @@ async function linesOfContainer(client: ApiClient, pod: string, container: strin
     for await (const lines of lineBatches(response.body.setEncoding('utf8'))) {
       for (const line of lines) {
         const at = line.indexOf(' ');
-        const text = line.slice(at + 1);
-        if (at >= 0 && text.toLowerCase().includes(wanted)) found.push({ time: line.slice(0, at), pod, container, text });
+        if (at < 0 || !line.toLowerCase().includes(wanted, at + 1)) continue;
+        // A match is copied, because a slice would keep its whole chunk in memory.
+        const kept = wanted === '' ? line : Buffer.from(line).toString();
+        found.push({ time: kept.slice(0, at), pod, container, text: kept.slice(at + 1) });
       }
       if (tail !== undefined) found.splice(0, found.length - tail);
     }
   } catch (cause) {
-    throw new Error(`the log of ${pod}/${container} broke off: ${errorMessage(cause)}; try again`, { cause });
+    throw new BrokenLogError(`the log of ${pod}/${container} broke off: ${errorMessage(cause)}; try again`, { cause });
   }
   return found;
 }
