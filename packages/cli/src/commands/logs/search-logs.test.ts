@@ -54,6 +54,6 @@ test('with --grep, --tail counts the matching lines of each container', async (t
 });
 
 test('a log that breaks off is read again once, and is never taken for complete', async (t) => {
-  assert.deepEqual(await (await setUp(t, 1)).search({ text: 'ok' }), ['a ok', 'b ok', 'a ok']);
+  assert.deepEqual(await (await setUp(t, 1)).search({ text: 'error' }), ['b old error', 'b Error', 'a error', 'b error']);
   await assert.rejects((await setUp(t, 2)).search({}), /the log of a\/web broke off/);
 });
