@@ -21,8 +21,8 @@ export async function escapeFirstTarget(socket: Socket): Promise<boolean> {
   const escaped = encodeNonAscii(line);
   if (escaped === line) return true;
 
-  const start: Buffer = socket.read();
-  socket.unshift(Buffer.concat([Buffer.from(escaped), start.subarray(line.length)]));
+  socket.read(line.length);
+  socket.unshift(Buffer.from(escaped));
   originalTargets.set(socket, line.slice(line.indexOf(' ') + 1));
   return true;
 }

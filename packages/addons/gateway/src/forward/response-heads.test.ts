@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
+import type { Socket } from 'node:net';
 import { type AddressInfo, createServer } from 'node:net';
+import { PassThrough } from 'node:stream';
+import { text } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
 import { program, requires } from '@flotilla/testing';
 import { nginxPorts, startNginx } from '../testing/nginx.js';
@@ -74,4 +77,14 @@ test('wherever a response is split, only its final headers are repaired', () => 
       'HTTP/1.1 200 OK\r\nx: y\r\n\r\na\n\nb\r\n\r\n',
     );
   }
+});
+
+test('a head that is buffered in several chunks reaches the client whole', async () => {
+  const socket = new PassThrough();
+  const heads = new ResponseHeads();
+  heads.attach(socket as unknown as Socket);
+  heads.expect();
+  for (const piece of ['HTTP/1.1 200 OK\n', 'Content-Length: 0\n', '\n']) socket.write(piece);
+  socket.end();
+  assert.equal(await text(socket), 'HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n');
 });

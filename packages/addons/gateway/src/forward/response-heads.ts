@@ -23,7 +23,8 @@ export class ResponseHeads {
   attach(socket: Socket): void {
     this.#held = nothing;
     const onReadable = () => {
-      const chunk: Buffer | null = this.#isExpected ? socket.read() : null;
+      // Without a size, `read` returns only the first buffered chunk, and the client would get the others unrepaired.
+      const chunk: Buffer | null = this.#isExpected ? socket.read(socket.readableLength) : null;
       if (chunk !== null) socket.unshift(this.repair(chunk));
     };
     socket.on('readable', onReadable);
