@@ -4,6 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { silentLogger } from '@flotilla/base';
 import { ApiClient } from '@flotilla/client';
 import { testClock, testRandom } from '@flotilla/client/testing';
 import { type LogSearch, searchLogs } from './search-logs.js';
@@ -28,7 +29,7 @@ async function setUp(t: TestContext, breaks = 0) {
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const connection = { servers: [`http://127.0.0.1:${(server.address() as AddressInfo).port}`] };
-  const client = new ApiClient({ connection, clock: testClock, random: testRandom });
+  const client = new ApiClient({ connection, clock: testClock, random: testRandom, log: silentLogger });
   t.after(() => client.close().then(() => server.close()));
   const all = { namespace: 'site', pod: undefined, selector: 'app=web', container: undefined, sinceMs: undefined };
   const search = async (more: Partial<LogSearch>) =>

@@ -85,7 +85,7 @@ test('inflates stored and dictionary-compressed header blocks in sequence, and r
   const compressed = async (plain: Buffer) => {
     deflate.write(plain);
     await new Promise<void>((resolve) => deflate.flush(constants.Z_SYNC_FLUSH, resolve));
-    return deflate.read() as Buffer;
+    return deflate.read(deflate.readableLength) as Buffer;
   };
   const plain = bytesOf(
     `00000001 00000006 ${Buffer.from('Method').toString('hex')} 00000003 ${Buffer.from('get').toString('hex')}`,

@@ -28,7 +28,7 @@ export interface Instrumented {
 /** Stryker's mutators that never change a condition. */
 const excludedMutations = [
   ...['ArithmeticOperator', 'ArrayDeclaration', 'ArrowFunction', 'AssignmentOperator', 'BlockStatement', 'ObjectLiteral'],
-  ...['OptionalChaining', 'Regex', 'StringLiteral', 'UnaryOperator', 'UpdateOperator'],
+  ...['CallExpression', 'OptionalChaining', 'Regex', 'StringLiteral', 'UnaryOperator', 'UpdateOperator'],
 ];
 
 /** Mutates the conditions of compiled sources, and the flags, times and names that they pass on. */

@@ -22,9 +22,13 @@ export async function measureNamespaceRestore(): Promise<Figures> {
   for (const count of [200, 2_000]) {
     const namespace = `site-${count}`;
     const file = join(temporaryDirectory(), 'cluster.backup');
-    await client.resource(kinds.namespaces).create({ metadata: { name: namespace } });
+    await client
+      .resource(kinds.namespaces)
+      .create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace }, spec: {} });
     const names = Array.from({ length: count }, (_, index) => `page-${index}`);
-    await inBatches(names, (name) => configMaps.create({ metadata: { name, namespace }, data: { text: name.repeat(100) } }));
+    await inBatches(names, (name) =>
+      configMaps.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, namespace }, data: { text: name.repeat(100) } }),
+    );
     await flotilla('backup create', file);
     await cluster.kubectl(['delete', 'namespace', namespace]);
 

@@ -99,7 +99,8 @@ async function configMap(session: UserSession, scale: number): Promise<void> {
   const keys = 200 * scale;
   const name = `keys-${keys}`;
   const data = Object.fromEntries(Array.from({ length: keys }, (_, index) => [`key-${index}`, logLine]));
-  await session.client.resource(kinds.configMaps).create({ metadata: { name, namespace: 'default' }, data });
+  const metadata = { name, namespace: 'default' };
+  await session.client.resource(kinds.configMaps).create({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data });
   await session.time(`a pod with a ConfigMap of ${keys} keys`, () => session.startPod(':', { volume: { configMap: { name } } }));
 }
 

@@ -64,7 +64,7 @@ export class UserSession {
       volumes: volume === undefined ? [] : [{ name: 'data', ...volume }],
       terminationGracePeriodSeconds: 1,
     };
-    await pods.create({ metadata: { name, namespace, labels }, spec });
+    await pods.create({ apiVersion: 'v1', kind: 'Pod', metadata: { name, namespace, labels }, spec });
     const exists = () =>
       pods.get(name, { namespace }).then(
         () => true,
