@@ -14,8 +14,9 @@ import type {
 import type { Environment } from './environment.js';
 import { expandBinding } from './macros.js';
 import { namedTypes, qualifiedName, Scope } from './scope.js';
-import type { Issue } from './source.js';
+import { type Issue, noOffset } from './source.js';
 import { isOptional, TypeRules } from './type-rules.js';
+import { TypeTooLargeError } from './type-size.js';
 import { type CelType, celTypes, isDyn, listOf, mapOf, optionalOf, typeOf, typeText } from './types.js';
 
 /**
@@ -42,7 +43,16 @@ export function check(
 ): { readonly issues: readonly Issue[] } | { readonly checked: CheckedExpression } {
   const rules = new TypeRules(environment);
   const checker = new Checker(rules, environment.hasBindings === true);
-  const { expression: resolved } = checker.check(expression, new Scope(variables));
+  let resolved: Expression;
+  try {
+    resolved = checker.check(expression, new Scope(variables)).expression;
+    // A type grows when its variables get their values.
+    for (const type of checker.types.values()) rules.types.checkSize(type);
+  } catch (error) {
+    if (error instanceof TypeTooLargeError) return { issues: [{ offset: noOffset, message: error.message }] };
+    throw error;
+  }
+
   if (rules.issues.length > 0) return { issues: [...rules.issues].sort((a, b) => a.offset - b.offset) };
   const partType = (part: Expression) => rules.types.resolve(checker.types.get(part) ?? celTypes.dyn, celTypes.dyn);
   return { checked: { expression: resolved, type: partType(resolved), typeOf: partType } };
@@ -62,6 +72,7 @@ class Checker {
 
   check(expression: Expression, scope: Scope): Checked {
     const checked = this.#checked(expression, scope);
+    this.#rules.types.checkSize(checked.type);
     this.types.set(checked.expression, checked.type);
     return checked;
   }

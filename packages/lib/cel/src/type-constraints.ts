@@ -1,3 +1,4 @@
+import { TypeTooLargeError, typePartsMax } from './type-size.js';
 import { componentsOf, haveSameConstructor, type Pair, pairsOf } from './type-structure.js';
 import { type CelType, isDyn, typeText } from './types.js';
 
@@ -52,14 +53,22 @@ const reductions: readonly Reduction[] = [
   sameConstructor,
 ];
 
-/** Returns the values that variables must take for all pairs to be compatible, or undefined if there are none. */
+/** Small types can give variables huge values, when each value has the next variable twice. */
+const tasksMax = 10 * typePartsMax;
+
+/**
+ * Returns the values that variables must take for all pairs to be compatible, or undefined if there are none.
+ * @throws TypeTooLargeError
+ */
 export function solve(pairs: readonly Pair[], known: ReadonlyMap<string, CelType>): ReadonlyMap<string, CelType> | undefined {
   const solution = new Map<string, CelType>();
   const values: Values = (name) => solution.get(name) ?? known.get(name);
 
   // Depth first and from left to right, because a variable's value depends on the order in which it meets types.
   const tasks: Task[] = pairs.map((pair) => ({ pair }));
+  let done = 0;
   for (let task = tasks.shift(); task !== undefined; task = tasks.shift()) {
+    if (++done > tasksMax) throw new TypeTooLargeError();
     if ('pair' in task) {
       const simpler = simplify(task.pair, values);
       if (simpler === undefined) return undefined;

@@ -1,5 +1,6 @@
 import { solve, widerOf } from './type-constraints.js';
-import { pairsOf, replaceVariables } from './type-structure.js';
+import { TypeTooLargeError, typePartsMax } from './type-size.js';
+import { componentsOf, pairsOf, replaceVariables } from './type-structure.js';
 import type { CelType } from './types.js';
 
 /**
@@ -40,11 +41,32 @@ export class TypeInference {
     return widerOf(a, b);
   }
 
-  /** Replaces variables by their values. Those without a value become `unbound`, if it is given. */
+  /**
+   * Replaces variables by their values. Those without a value become `unbound`, if it is given.
+   * @throws TypeTooLargeError
+   */
   resolve(type: CelType, unbound?: CelType): CelType {
+    this.checkSize(type);
+    return this.#resolved(type, unbound);
+  }
+
+  /**
+   * Counts a part as often as it occurs, also within the values of variables, as `resolve` and `typeText` visit it.
+   * @throws TypeTooLargeError
+   */
+  checkSize(type: CelType): void {
+    const parts = [type]; // The loop also visits the parts that it adds.
+    for (const part of parts) {
+      const value = part.kind === 'param' ? this.#values.get(part.name) : undefined;
+      parts.push(...(value === undefined ? componentsOf(part) : [value]));
+      if (parts.length > typePartsMax) throw new TypeTooLargeError();
+    }
+  }
+
+  #resolved(type: CelType, unbound: CelType | undefined): CelType {
     return replaceVariables(type, (name) => {
       const value = this.#values.get(name);
-      return value === undefined ? (unbound ?? variable(name)) : this.resolve(value, unbound);
+      return value === undefined ? (unbound ?? variable(name)) : this.#resolved(value, unbound);
     });
   }
 }

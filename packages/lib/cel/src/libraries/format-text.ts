@@ -1,5 +1,6 @@
 import { goQuoted } from '@flotilla/api';
 import { compareText, errorMessage } from '@flotilla/base';
+import { checkCostLimit, traversalCost } from '../cost.js';
 import { objectAsMap } from '../json-values.js';
 import { durationText, timestampText } from '../time.js';
 import { runtimeName } from '../types.js';
@@ -107,9 +108,18 @@ export function plainText(argument: Value): string | undefined {
   if (value instanceof CelTimestamp) return timestampText(value);
   if (value instanceof CelDuration) return durationText(value);
   if (value instanceof CelTypeValue) return value.typeName;
-  if (isList(value)) return `[${[...value].map(literalText).join(', ')}]`;
+
+  // A list can hold one long string many times.
+  let characters = 0;
+  const elementText = (element: Value) => {
+    const text = literalText(element);
+    characters += text.length;
+    checkCostLimit(traversalCost(characters));
+    return text;
+  };
+  if (isList(value)) return `[${[...value].map(elementText).join(', ')}]`;
   if (!isMap(value)) return undefined;
-  const entries = [...value.keys()].map((key) => [literalText(key), literalText(value.get(key) ?? null)] as const);
+  const entries = [...value.keys()].map((key) => [elementText(key), elementText(value.get(key) ?? null)] as const);
   return `{${entries
     .sort(([a], [b]) => compareText(a, b))
     .map((entry) => entry.join(':'))

@@ -1,0 +1,14 @@
+/**
+ * A type may have this many parts: `map(string, list(int))` has four, and an object is one, whatever its fields are.
+ * Without a limit, each `.map(x, {x: x})` doubles the time and memory of the type check.
+ */
+export const typePartsMax = 100;
+
+/** Ends the type check, because every later step would meet the same type. */
+export class TypeTooLargeError extends Error {
+  override readonly name = 'TypeTooLargeError';
+
+  constructor() {
+    super(`a type in the expression has more than ${typePartsMax} parts; nest fewer lists and maps, or wrap one in dyn()`);
+  }
+}
