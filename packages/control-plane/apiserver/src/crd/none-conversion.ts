@@ -13,7 +13,8 @@ import {
 /**
  * Conversion strategy None: only apiVersion changes. Objects are pruned and defaulted on read with
  * the version's current schema, which may have changed since they were written. The defaults of the
- * version that an object is stored in come first.
+ * version that an object is stored in come first. Defaults that would exceed their size limit are omitted,
+ * so that the object and its list can still be read; a write reports the limit.
  */
 export function noneConversion(
   group: string,

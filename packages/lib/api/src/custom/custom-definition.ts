@@ -1,13 +1,15 @@
+import { mebibytesText } from '@flotilla/base';
 import { goText } from '../apply/go-text.js';
 import { structuralApplySchema } from '../apply/structural-apply-schema.js';
 import { type Conversion, type Definition, metadataParts, type ScaleRules, type Subresource, type Verb } from '../definition.js';
 import { type FieldError, fieldErrorText, invalid } from '../errors/field-error.js';
+import { statusErrors } from '../errors/status-error.js';
 import { isInt64 } from '../exact-json.js';
 import type { CustomResourceDefinition, CustomResourceDefinitionVersion } from '../generated/types.js';
 import { isRecord } from '../json.js';
 import { define, scaleOf, statusOf } from '../kinds/define.js';
 import type { Draft, KubernetesObject } from '../objects.js';
-import { applySchemaDefaults, dropForbiddenNulls } from '../structural/apply-schema-defaults.js';
+import { applySchemaDefaults, defaultsBytesMax, dropForbiddenNulls } from '../structural/apply-schema-defaults.js';
 import { checkListTypes } from '../structural/check-list-types.js';
 import { hostnameErrors, strictValueErrors } from '../structural/strict-values.js';
 import type { StructuralSchema } from '../structural/structural-schema.js';
@@ -94,7 +96,10 @@ export function customDefinition(
     ...(version.deprecated === true ? { deprecation: version.deprecationWarning ?? deprecated(crd, version, names.kind) } : {}),
     defaults(draft) {
       dropForbiddenNulls(draft, schema);
-      applySchemaDefaults(draft, schema);
+      if (applySchemaDefaults(draft, schema)) return;
+      throw statusErrors.requestEntityTooLarge(
+        `the defaults of CustomResourceDefinition ${crd.metadata.name} would add more than ${mebibytesText(defaultsBytesMax)} to the object; shorten the object's lists, or remove defaults from the schema`,
+      );
     },
     prepareForCreate(draft) {
       if (hasStatus && 'status' in draft) delete draft.status;

@@ -1,3 +1,4 @@
+import { jsonText } from '../exact-json.js';
 import { cloneJson, isRecord, setOwnProperty } from '../json.js';
 import { decodeEmbedded } from './decode-embedded.js';
 import { additionalSchema, fieldSchema, propertySchema, type StructuralSchema } from './structural-schema.js';
@@ -18,10 +19,7 @@ const defaulting: Edit = {
     for (const [index, item] of list.entries()) if (item === null) list[index] = cloneJson(items.default);
   },
   object(object, schema) {
-    const { properties } = schema;
-    for (const name in properties) {
-      if (hasDefault(properties[name]) && !Object.hasOwn(object, name)) setDeclaredDefault(object, name, schema);
-    }
+    for (const name of defaultedNames(schema)) if (!Object.hasOwn(object, name)) setDeclaredDefault(object, name, schema);
   },
   nullMember(object, name, schema) {
     const additional = additionalSchema(schema);
@@ -36,9 +34,58 @@ const dropping: Edit = {
   },
 };
 
-/** Gives absent properties, and nulls that the schema rejects, a copy of their default. Edits in place. */
-export function applySchemaDefaults(value: unknown, schema: StructuralSchema | undefined): void {
-  editTree(value, schema, defaulting);
+/**
+ * Defaults may add as much to an object as a request can hold. A default is copied for each item of a list, and may itself
+ * be a list whose items have defaults, so a small schema can describe a huge object.
+ */
+export const defaultsBytesMax: number = 3 * 2 ** 20;
+
+/**
+ * Gives absent properties, and nulls that the schema rejects, a copy of their default. Edits in place.
+ * @returns false, and changes nothing, if that would add more than `defaultsBytesMax`
+ */
+export function applySchemaDefaults(value: unknown, schema: StructuralSchema | undefined): boolean {
+  const bytes = addedBytes(value, schema);
+  if (bytes > defaultsBytesMax) return false;
+  if (bytes > 0) editTree(value, schema, defaulting);
+  return true;
+}
+
+const defaultSizes = new WeakMap<StructuralSchema, number>();
+
+/** The length of a schema's default as JSON, with the defaults within it. Beyond `defaultsBytesMax`, it is a lower bound. */
+export function defaultBytes(schema: StructuralSchema | undefined): number {
+  if (schema === undefined) return 0;
+  return defaultSizes.getOrInsertComputed(schema, () => jsonText(schema.default).length + addedBytes(schema.default, schema));
+}
+
+/** Measures what `defaulting` would add, without copying anything. Stops counting beyond `defaultsBytesMax`. */
+function addedBytes(value: unknown, root: StructuralSchema | undefined): number {
+  let bytes = 0;
+  editTree(value, root, {
+    list(list, items) {
+      if (nullRule(items) !== 'default') return;
+      for (const item of list) if (item === null) bytes += defaultBytes(items);
+    },
+    object(object, schema) {
+      if (bytes > defaultsBytesMax) return;
+      for (const name of defaultedNames(schema))
+        if (!Object.hasOwn(object, name)) bytes += name.length + '"":,'.length + defaultBytes(propertySchema(schema, name));
+    },
+    nullMember(_, name, schema) {
+      bytes += defaultBytes([propertySchema(schema, name), additionalSchema(schema)].find((one) => nullRule(one) === 'default'));
+    },
+  });
+  return bytes;
+}
+
+const namesWithDefault = new WeakMap<StructuralSchema, readonly string[]>();
+
+/** Cached, so that the items of a long list do not each visit all properties of their schema. */
+function defaultedNames(schema: StructuralSchema): readonly string[] {
+  return namesWithDefault.getOrInsertComputed(schema, ({ properties = {} }) =>
+    Object.keys(properties).filter((name) => hasDefault(properties[name])),
+  );
 }
 
 /** Removes the null members that the schema rejects and has no default for. Edits in place. */
