@@ -66,6 +66,12 @@ export const nodeWaitMs = 1_000;
 /** The limit on concurrent sandbox and container starts, which are CPU-bound. Flotilla-specific. */
 export const podSyncsMax = 10;
 
+/** How often the event about a static pod file that is too large is repeated. `flotilla why` ignores one after 15 minutes. */
+export const oversizedFileRepeatMs = 600_000;
+
+/** What references may add to a container's environment or command. Linux starts no program with more. Flotilla-specific. */
+export const expansionBytesMax = 6 * 1024 * 1024;
+
 /** The size limit of an env file read through `fileKeyRef`. Flotilla-specific. */
 export const envFileBytesMax = 1024 * 1024;
 

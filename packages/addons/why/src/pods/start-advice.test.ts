@@ -11,3 +11,9 @@ test('a pod that its node cannot confine gets the program to install, and the se
   assert.match(startFix(pod, `cannot enforce seccomp profile "RuntimeDefault": …, ${accept}`), /^Install runc on node n1/);
   assert.doesNotMatch(startFix(pod, 'cannot enforce seccomp profile "own.json": …'), /allow-weak/);
 });
+
+test('a container whose variables are too large is told to shorten them', () => {
+  const pod = make('Pod', 'web') as Pod;
+  for (const message of ['the environment expands to more than 6 MiB; …', 'exec /app: argument list too long'])
+    assert.match(startFix(pod, message), /^Shorten env, command and args/);
+});

@@ -6,6 +6,10 @@ const fixes: readonly (readonly [message: RegExp, fix: string])[] = [
     /runAsNonRoot|non-root policy/,
     'Set securityContext.runAsUser to a non-zero UID, or use an image with a numeric non-root USER.',
   ],
+  [
+    /expands to more than \d+ MiB|argument list too long/i,
+    'Shorten env, command and args: look for $(NAME) references that repeat each other, and mount a large ConfigMap or Secret as a volume.',
+  ],
   [/exec format error/i, "Use an image for the node's CPU architecture. If the command is a script, start it with a #! line."],
   [/\bexec:? .*permission denied|open executable/i, "Make the command an executable file that the container's user may run."],
   [

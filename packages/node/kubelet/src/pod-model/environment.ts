@@ -3,7 +3,7 @@ import { errorMessage } from '@flotilla/base';
 import type { EnvEntry } from '@flotilla/runtimes';
 import { containerResource, ownProperty, podField } from './downward-fields.js';
 import { envFileValue } from './env-file.js';
-import { expand } from './expansion.js';
+import { ExpansionBudget, expand } from './expansion.js';
 
 /** Reads ConfigMaps and Secrets for `valueFrom` and `envFrom`. May throw a StatusError. */
 export interface ConfigSource {
@@ -41,7 +41,7 @@ export class ContainerConfigError extends Error {
 
 /**
  * A container's variables in order: services, then `envFrom`, then `env`; a later one of the same name wins.
- * @throws ContainerConfigError when something it refers to is missing and not optional
+ * @throws ContainerConfigError when something it refers to is missing and not optional, or Error if they grow too large
  */
 export async function containerEnv(given: EnvironmentInput): Promise<EnvEntry[]> {
   const config = {
@@ -50,9 +50,10 @@ export async function containerEnv(given: EnvironmentInput): Promise<EnvEntry[]>
   };
   const input = { ...given, config };
   const env = new Map(input.serviceEnv.map(({ name, value }) => [name, value]));
-  await addEnvFrom(input, env);
+  const budget = new ExpansionBudget('the environment');
+  await addEnvFrom(input, env, budget);
   for (const variable of input.container.env ?? []) {
-    const value = await variableValue(input, variable, env);
+    const value = await variableValue(input, variable, env, budget);
     if (value !== undefined) env.set(variable.name, value);
   }
   return [...env].map(([name, value]) => ({ name, value }));
@@ -71,21 +72,28 @@ function readOnce<T>(read: (namespace: string, name: string) => Promise<T>): typ
   };
 }
 
-async function addEnvFrom(input: EnvironmentInput, env: Map<string, string>): Promise<void> {
+/** Linux also counts the "=", the final null byte and a pointer. */
+const variableOverheadBytes = 10;
+
+async function addEnvFrom(input: EnvironmentInput, env: Map<string, string>, budget: ExpansionBudget): Promise<void> {
   const namespace = input.pod.metadata.namespace ?? '';
+  const add = (name: string, value: string) => {
+    budget.spend(name.length + value.length + variableOverheadBytes);
+    env.set(name, value);
+  };
   for (const source of input.container.envFrom ?? []) {
     const prefix = source.prefix ?? '';
     if (source.configMapRef !== undefined) {
       const { name = '', optional } = source.configMapRef;
       const map = await input.config.configMap(namespace, name);
       if (map === undefined && optional !== true) throw new ContainerConfigError(`configmap "${name}" not found`);
-      for (const [key, value] of Object.entries(map?.data ?? {})) env.set(prefix + key, value);
+      for (const [key, value] of Object.entries(map?.data ?? {})) add(prefix + key, value);
     }
     if (source.secretRef !== undefined) {
       const { name = '', optional } = source.secretRef;
       const secret = await input.config.secret(namespace, name);
       if (secret === undefined && optional !== true) throw new ContainerConfigError(`secret "${name}" not found`);
-      for (const [key, value] of Object.entries(secret ?? {})) env.set(prefix + key, decode(value));
+      for (const [key, value] of Object.entries(secret ?? {})) add(prefix + key, decode(value));
     }
   }
 }
@@ -94,9 +102,13 @@ async function variableValue(
   input: EnvironmentInput,
   variable: EnvVar,
   env: ReadonlyMap<string, string>,
+  budget: ExpansionBudget,
 ): Promise<string | undefined> {
-  if (variable.valueFrom === undefined) return expand(variable.value ?? '', (name) => env.get(name));
-  return valueFrom(input, variable.valueFrom);
+  if (variable.valueFrom === undefined) return expand(variable.value ?? '', (name) => env.get(name), budget);
+
+  const value = await valueFrom(input, variable.valueFrom);
+  budget.spend(value?.length ?? 0);
+  return value;
 }
 
 /** @returns undefined if an optional reference is missing, which leaves the variable unset */

@@ -16,7 +16,7 @@ import { envFileBytesMax } from '../limits.js';
 import { podAddresses } from '../pod-model/downward-fields.js';
 import { type ConfigSource, containerEnv } from '../pod-model/environment.js';
 import type { EventSink } from '../pod-model/event-sink.js';
-import { expand } from '../pod-model/expansion.js';
+import { ExpansionBudget, expand } from '../pod-model/expansion.js';
 import type { ContainerToStart } from '../pod-model/plan.js';
 import { podText, podUid, specHashOf } from '../pod-model/pod-state.js';
 import { type CachedRead, uncachedRead } from '../pod-model/recall.js';
@@ -181,13 +181,14 @@ export class ContainerStarter {
     const targetId = await this.#targetOf(pod, container);
     const values = new Map(envs.map(({ name, value }) => [name, value]));
     const lookup = (name: string) => values.get(name);
+    const budget = new ExpansionBudget('the command');
 
     return {
       name: container.name,
       attempt,
       image: imageOf(container),
-      command: (container.command ?? []).map((element) => expand(element, lookup)),
-      args: (container.args ?? []).map((element) => expand(element, lookup)),
+      command: (container.command ?? []).map((element) => expand(element, lookup, budget)),
+      args: (container.args ?? []).map((element) => expand(element, lookup, budget)),
       workingDir: container.workingDir,
       envs,
       stdin: container.stdin ?? false,

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Container, Pod, Service } from '@flotilla/api';
 import { podField } from '../pod-model/downward-fields.js';
 import { ContainerConfigError, containerEnv, type EnvironmentInput } from '../pod-model/environment.js';
-import { expand } from '../pod-model/expansion.js';
+import { ExpansionBudget, expand } from '../pod-model/expansion.js';
 import { serviceEnv } from './service-environment.js';
 
 test('$(NAME) is expanded by the rules of the Pod API', () => {
@@ -17,13 +17,14 @@ test('$(NAME) is expanded by the rules of the Pod API', () => {
     ['$$$(A)', '$a'],
     ['$A', '$A'],
     ['$(A', '$(A'],
+    ['$(A) $(A $$', 'a $(A $'],
     ['$(EMPTY)', ''],
     ['$(X-1)', 'x'],
     ['100$', '100$'],
     ['$$', '$'],
   ] as const) {
     assert.equal(
-      expand(text, (name) => values[name]),
+      expand(text, (name) => values[name], new ExpansionBudget('the text')),
       expected,
       text,
     );
@@ -223,4 +224,21 @@ test('all variables come from one version of a Secret', async () => {
     { name: 'user', value: 'v1' },
     { name: 'password', value: 'v1' },
   ]);
+});
+
+test('an environment may take 6 MiB from references, and no more', async () => {
+  const doubling = (count: number) => ({
+    env: Array.from({ length: count }, (_, i) => ({ name: 'A', value: i === 0 ? 'x' : '$(A)$(A)' })),
+  });
+  const env = await containerEnv(input(doubling(22)));
+  assert.equal(env.find(({ name }) => name === 'A')?.value.length, 2 ** 21);
+  await assert.rejects(containerEnv(input(doubling(23))), /the environment expands to more than 6 MiB/);
+});
+
+test('the copies of a ConfigMap count towards the limit of an environment', async () => {
+  const config = { configMap: async () => ({ data: { k: 'x'.repeat(2 ** 20) }, binaryData: {} }), secret: async () => undefined };
+  const envFrom = Array.from({ length: 7 }, (_, i) => ({ prefix: `P${i}`, configMapRef: { name: 'large' } }));
+  const env = envFrom.map(({ prefix }) => ({ name: prefix, valueFrom: { configMapKeyRef: { name: 'large', key: 'k' } } }));
+  for (const container of [{ envFrom }, { env }])
+    await assert.rejects(containerEnv({ ...input(container), config }), /expands to more than 6 MiB/);
 });

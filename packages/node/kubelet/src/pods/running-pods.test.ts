@@ -217,3 +217,14 @@ test('after a failed postStart hook, a container has 2 s to exit even without a 
   const pod = await node.untilPod('p', ({ status }) => status?.phase === 'Failed');
   assert.equal(statusOf(pod, 'main')?.state?.terminated?.exitCode, 7);
 });
+
+test('a container whose arguments expand beyond the limit waits, and holds up no other pod', async (t) => {
+  const subject = await virtualNode(t);
+  const env = [{ name: 'A', value: 'x'.repeat(100_000) }];
+  subject.addPod('large', { containers: [scripted('main', {}, { env, args: Array(100).fill('$(A)') })] });
+  subject.addPod('web', { containers: [scripted('main', {}, { env, args: ['$(A)'] })] });
+  const waiting = (pod: Pod) => statusOf(pod, 'main')?.state?.waiting;
+  const large = await subject.untilPod('large', (pod) => waiting(pod)?.reason === 'CreateContainerConfigError');
+  assert.match(waiting(large)?.message ?? '', /^the command expands to more than 6 MiB/);
+  await subject.untilPod('web', isReady);
+});

@@ -255,3 +255,11 @@ test('an HTTPS probe uses HTTP/2 if the server offers it, and HTTP/1.1 otherwise
   const older = createHttpsServer(pair, (_, response) => response.end());
   assert.equal((await ask({ httpGet: { port: await listen(t, older), scheme: 'HTTPS' } })).healthy, true);
 });
+
+test('a probe whose command expands beyond the limit fails without running', async () => {
+  const container = { name: 'main', env: [{ name: 'A', value: 'x'.repeat(100_000) }] };
+  const target = { runtime, containerId: 'c', podIp: '127.0.0.1', ports };
+  const { healthy, output } = await runProbe({ exec: { command: ['$(A)'.repeat(100)] } }, container, target, 1_000);
+  assert.equal(healthy, false);
+  assert.match(output, /the probe's command expands to more than 6 MiB/);
+});

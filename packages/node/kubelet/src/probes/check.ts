@@ -2,7 +2,7 @@ import type { Container, ContainerPort, Probe } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { type ContainerRuntime, RuntimeError } from '@flotilla/runtimes';
 import { probeAttemptsMax, probeBodyBytesMax } from '../limits.js';
-import { expand } from '../pod-model/expansion.js';
+import { ExpansionBudget, expand } from '../pod-model/expansion.js';
 import { checkGrpc } from './check-grpc.js';
 import { checkHttp, checkTcp } from './check-network.js';
 import { httpTarget } from './http-get.js';
@@ -20,21 +20,24 @@ export interface ProbeTarget {
  * Runs a container's probe, and retries if it could not be run at all. `$(NAME)` in an exec command expands
  * to the variable's literal `value` in the container's `env`.
  */
-export async function runProbe(
-  probe: Probe,
-  { env = [] }: Container,
-  target: ProbeTarget,
-  timeoutMs: number,
-): Promise<ProbeResult> {
-  const lookup = (name: string) => {
-    const variable = env.findLast((one) => one.name === name);
-    return variable && (variable.value ?? '');
-  };
-  const command = probe.exec?.command?.map((element) => expand(element, lookup));
+export async function runProbe(probe: Probe, container: Container, target: ProbeTarget, timeoutMs: number): Promise<ProbeResult> {
+  let command: string[] | undefined;
+  try {
+    command = probe.exec?.command && expandCommand(probe.exec.command, container);
+  } catch (error) {
+    return { healthy: false, output: errorMessage(error) };
+  }
+
   for (let attempt = 1; ; attempt++) {
     const verdict = await check(command === undefined ? probe : { exec: { command } }, target, timeoutMs);
     if (verdict.isVoid !== true || attempt === probeAttemptsMax) return verdict;
   }
+}
+
+function expandCommand(command: readonly string[], { env = [] }: Container): string[] {
+  const values = new Map(env.map(({ name, value = '' }) => [name, value]));
+  const budget = new ExpansionBudget("the probe's command");
+  return command.map((element) => expand(element, (name) => values.get(name), budget));
 }
 
 /** Runs a probe or hook once. Never throws: an error yields an unhealthy result. */

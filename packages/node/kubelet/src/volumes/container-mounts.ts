@@ -4,7 +4,7 @@ import type { Container, VolumeMount } from '@flotilla/api';
 import { errorMessage, ignoreCodes } from '@flotilla/base';
 import type { EnvEntry, Mount } from '@flotilla/runtimes';
 import { pinSubPath, volumeAccess } from '@flotilla/runtimes';
-import { expand } from '../pod-model/expansion.js';
+import { ExpansionBudget, expand } from '../pod-model/expansion.js';
 import type { NodeFeatures } from '../pod-model/unsupported-fields.js';
 import type { SourcedVolume } from './claims.js';
 import { readVolumeData } from './csi/volume-data.js';
@@ -148,11 +148,13 @@ async function hasMountLabel({ persistent }: SourcedVolume, path: string): Promi
 
 function subPathOf({ subPath = '', subPathExpr = '' }: VolumeMount, env: readonly EnvEntry[]): string {
   if (subPathExpr === '') return subPath;
-  return expand(subPathExpr, (variable) => {
-    const value = env.findLast(({ name }) => name === variable)?.value;
+  const values = new Map(env.map(({ name, value }) => [name, value]));
+  const lookup = (variable: string) => {
+    const value = values.get(variable);
     if (!value) throw new VolumeError(`missing value for ${variable}`); // an empty subPath would expose the whole volume
     return value;
-  });
+  };
+  return expand(subPathExpr, lookup, new ExpansionBudget('subPathExpr'));
 }
 
 /**
