@@ -1,7 +1,10 @@
-import { ConfigError } from '@flotilla/base';
+import { ConfigError, mebibytesText } from '@flotilla/base';
 import { interpolate } from './interpolate.js';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
+
+/** What references may add to one file, which is more than a Secret holds. Variables that each repeat the previous one double it. */
+const expansionBytesMax = 4 * 2 ** 20;
 
 const assignment = /(?:export[ \t]+)?([-.\w]+)[ \t]*(?:([=:])[ \t\u00a0]*|(?=\r?\n|$))/y;
 const gap = /(?:\s|#[^\n]*)*/y;
@@ -31,6 +34,7 @@ export function parseEnvFile(text: string, source: string, environment: Environm
 
   const values = new Map<string, string>();
   const fromEnvironment = (name: string) => (Object.hasOwn(environment, name) ? environment[name] : undefined);
+  let expandedBytes = 0;
   let position = 0;
   const take = (pattern: RegExp) => {
     pattern.lastIndex = position;
@@ -44,7 +48,14 @@ export function parseEnvFile(text: string, source: string, environment: Environm
     const fail = (problem: string): never => {
       throw new ConfigError(`${source}, line ${text.slice(0, start).split('\n').length}: ${problem}`);
     };
-    const expand = (value: string) => interpolate(value, (name) => fromEnvironment(name) ?? values.get(name), fail);
+    const lookUp = (name: string) => {
+      const value = fromEnvironment(name) ?? values.get(name);
+      expandedBytes += value?.length ?? 0;
+      if (expandedBytes > expansionBytesMax)
+        fail(`the variables expand to more than ${mebibytesText(expansionBytesMax)}; use fewer references to other variables`);
+      return value;
+    };
+    const expand = (value: string) => interpolate(value, lookUp, fail);
 
     const [, key = '', separator] = take(assignment) ?? fail('want KEY=VALUE, with letters, digits, "_", "-" and "." in the key');
     if (separator === undefined) {

@@ -1,3 +1,6 @@
+/** Each level scans the text within it again, and takes room on the stack. */
+const depthMax = 20;
+
 const literalAdvice = 'if the "$" is part of the value, put the value in single quotes';
 
 /**
@@ -8,7 +11,10 @@ export function interpolate(
   text: string,
   lookUp: (name: string) => string | undefined,
   fail: (problem: string) => never,
+  depth = 0,
 ): string {
+  if (depth > depthMax) fail(`the value nests "\${…}" more than ${depthMax} levels deep; use a variable for the inner part`);
+
   const required = (name: string) => lookUp(name) ?? fail(`the value refers to a variable that is not set; ${literalAdvice}`);
   const invalid = () => fail(`the value has an invalid "\${…}"; ${literalAdvice}`);
 
@@ -18,9 +24,9 @@ export function interpolate(
 
     const value = lookUp(name);
     const isGiven = value !== undefined && (colon === '' || value !== '');
-    if (operator === '+') return isGiven ? interpolate(operand, lookUp, fail) : '';
+    if (operator === '+') return isGiven ? interpolate(operand, lookUp, fail, depth + 1) : '';
     if (isGiven) return value;
-    if (operator === '-') return interpolate(operand, lookUp, fail);
+    if (operator === '-') return interpolate(operand, lookUp, fail, depth + 1);
     return fail('a variable that the value requires is empty or not set');
   };
 
