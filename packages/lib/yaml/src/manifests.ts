@@ -1,3 +1,4 @@
+import { checkLines, PartCounts } from './check-counts.js';
 import { decodeYaml } from './decode-yaml.js';
 import { depthMax } from './limits.js';
 import { parseDocuments, withLineFeeds } from './parse.js';
@@ -12,6 +13,7 @@ import type { Source } from './yaml-text.js';
  */
 export function parseManifestDocuments(source: Source, options: ReadOptions = {}): readonly YamlDocument[] {
   const text = decodeYaml(source);
+  checkLines(text);
   const json = leadingJson(text);
   const rest = text.slice(json.end);
   if (json.objects.length > 1 && rest.trim() !== '') {
@@ -28,7 +30,7 @@ export function parseManifestDocuments(source: Source, options: ReadOptions = {}
 
 /** Strips comments from `---` separator lines, and rejects any other text on them, as kubectl does. */
 function withPlainSeparators(text: string): string {
-  return text.replace(/(?<=^|\n)---([^\r\n]*)/g, (_, after: string, offset: number) => {
+  return text.replace(/(?<=^|\n)---([^\r\n]+)/g, (_, after: string, offset: number) => {
     if (!/^\s*(?:#|$)/.test(after)) throw new YamlError(`invalid Yaml document separator: ${after.trim()}`, text, offset);
     return '---';
   });
@@ -37,8 +39,10 @@ function withPlainSeparators(text: string): string {
 /** Returns the JSON objects at the start of the text, and where the last one ends. */
 function leadingJson(text: string): { readonly objects: readonly string[]; readonly end: number } {
   const objects: string[] = [];
+  const counts = new PartCounts(text);
   let end = 0;
-  for (let next = jsonObjectAt(text, end); next !== undefined; next = jsonObjectAt(text, end)) {
+  for (let next = jsonObjectAt(text, end, counts); next !== undefined; next = jsonObjectAt(text, end, counts)) {
+    counts.addDocument(end);
     objects.push(next.yaml);
     end = next.end;
   }
@@ -46,8 +50,12 @@ function leadingJson(text: string): { readonly objects: readonly string[]; reado
 }
 
 /** @returns the object as YAML, which keeps large integers exact, or undefined if it is not JSON */
-function jsonObjectAt(text: string, start: number): { readonly yaml: string; readonly end: number } | undefined {
-  const tokens = /\\.|["{}[\]]/gs;
+function jsonObjectAt(
+  text: string,
+  start: number,
+  counts: PartCounts,
+): { readonly yaml: string; readonly end: number } | undefined {
+  const tokens = /\\.|["{}[\],:]/gs;
   tokens.lastIndex = start;
   let depth = 0;
   let inString = false;
@@ -56,6 +64,7 @@ function jsonObjectAt(text: string, start: number): { readonly yaml: string; rea
     if (depth === 0 && (token !== '{' || text.slice(start, match.index).trim() !== '')) return undefined;
     if (token === '"') inString = !inString;
     if (inString) continue;
+    if ('{[,:'.includes(token)) counts.addNode(match.index); // One of these precedes each key and value.
     if (token === '{' || token === '[') depth += 1;
     if (token === '}' || token === ']') depth -= 1;
     if (depth > depthMax) return undefined;

@@ -1,8 +1,10 @@
 // js-yaml parses the syntax. It has no syntax tree, and its own values have lost what Kubernetes'
 // rules need: the order of merge keys, the types of keys, duplicates and the use of aliases. So a
 // listener replaces each value that the parser finishes with the index of a node.
+
 import { type LoadOptions, loadAll, Schema, type State, Type, YAMLException } from 'js-yaml';
 import { withBlockHeaders } from './block-headers.js';
+import { checkLines, PartCounts } from './check-counts.js';
 import { aliasBytesMax, depthMax, nodeBytes } from './limits.js';
 import { YamlError } from './yaml-error.js';
 
@@ -46,9 +48,10 @@ const anyTag = new Schema({
 
 /**
  * Parses a YAML stream into one tree per document.
- * @throws YamlError for invalid syntax, excessive nesting and excessive aliasing
+ * @throws YamlError for invalid syntax, and beyond the limits on size, nesting and aliasing
  */
 export function parseTrees(text: string): readonly YamlNode[] {
+  checkLines(text);
   try {
     return buildTrees(text, undefined);
   } catch (error) {
@@ -108,12 +111,14 @@ class TreeBuilder {
   /** Where the parser began each unfinished node. */
   readonly #starts: number[] = [];
   readonly #anchors = new Map<string, { readonly index: number; readonly start: number }>();
+  readonly #counts: PartCounts;
   #isLeaf = false;
   #aliasBytesLeft: number;
 
   constructor(text: string, marker: string | undefined) {
     this.#text = text;
     this.#marker = marker;
+    this.#counts = new PartCounts(text);
     this.#aliasBytesLeft = aliasBytesMax + text.length;
   }
 
@@ -127,6 +132,9 @@ class TreeBuilder {
     const isLeaf = this.#isLeaf;
     this.#isLeaf = false;
     const { result, tag, anchor, anchorMap, kind } = state;
+    if (this.#starts.length === 0) this.#counts.addDocument(opened);
+    const isRepeated = typeof result === 'number' && !isLeaf;
+    if (!isRepeated) this.#counts.addNode(opened);
     if (result === null && tag === null) return;
     const start = this.#skipBlanks(opened, state.position);
     const end = Math.min(state.position, this.#text.length);

@@ -7,13 +7,23 @@ export class YamlError extends Error {
   readonly offset: number;
 
   constructor(reason: string, text: string, offset: number) {
-    super(`yaml: line ${lineFinder(text)(offset)}: ${reason}`);
+    super(`yaml: line ${lineAt(text, offset)}: ${reason}`);
     this.reason = reason;
     this.offset = offset;
   }
 }
 
-/** Returns a function from an offset in the text to its line, counted from 1. */
+/** Returns the line of an offset in the text, counted from 1. */
+export function lineAt(text: string, offset: number): number {
+  let line = 1;
+  for (let at = 0; at < Math.min(offset, text.length); at++) {
+    const code = text.charCodeAt(at);
+    if (code === 0x0a || (code === 0x0d && text.charCodeAt(at + 1) !== 0x0a)) line++;
+  }
+  return line;
+}
+
+/** `lineAt` for many offsets in one text. */
 export function lineFinder(text: string): (offset: number) => number {
   const breaks = Array.from(text.matchAll(/\n|\r(?!\n)/g), ({ index }) => index);
   return (offset) => {

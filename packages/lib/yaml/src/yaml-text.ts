@@ -1,4 +1,4 @@
-import { lineFinder } from './yaml-error.js';
+import { lineAt } from './yaml-error.js';
 
 /** Decoded text, or the bytes of a file. */
 export type Source = string | Uint8Array;
@@ -22,7 +22,7 @@ export function decodeText(source: Source, { isDamaged = () => true, report = re
   if (typeof source === 'string') return source.startsWith('\ufeff') ? source.slice(1) : source;
   const encoding = encodingOf(source);
   const text = new TextDecoder(encoding).decode(source);
-  const lineOf = (character: string) => `line ${lineFinder(text)(text.indexOf(character))}`;
+  const lineOf = (character: string) => `line ${lineAt(text, text.indexOf(character))}`;
   if (text.includes('\0')) {
     report(`${lineOf('\0')} has a null byte; save the file as UTF-8, or as UTF-16 with a byte order mark`);
   } else if (text.includes('\ufffd') && !isValid(source, encoding) && isDamaged(text)) {
