@@ -754,6 +754,9 @@ importers:
       '@flotilla/scheduling':
         specifier: workspace:*
         version: link:../scheduling
+      '@flotilla/system':
+        specifier: workspace:*
+        version: link:../../lib/system
       '@flotilla/tracing':
         specifier: workspace:*
         version: link:../../lib/tracing
@@ -1229,6 +1232,9 @@ importers:
       '@flotilla/protobuf':
         specifier: workspace:*
         version: link:../protobuf
+      '@flotilla/system':
+        specifier: workspace:*
+        version: link:../system
       '@flotilla/yaml':
         specifier: workspace:*
         version: link:../yaml

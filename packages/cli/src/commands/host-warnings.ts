@@ -1,4 +1,4 @@
-import { readFileSync, statfsSync, statSync } from 'node:fs';
+import { statfsSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { ignoreCodes } from '@flotilla/base';
@@ -14,7 +14,7 @@ import {
   type StateDir,
 } from '@flotilla/cluster';
 import { keyWarnings, unfinishedOperations } from '@flotilla/machine';
-import { parseCertificate } from '@flotilla/system';
+import { FileTooLargeError, parseCertificate, readLimited } from '@flotilla/system';
 import { diskWarnings, type Warning } from '@flotilla/why';
 
 /** A running supervisor checks its certificates every hour, so one that has been due for longer is not being renewed. */
@@ -133,13 +133,14 @@ function homes({ HOME = homedir(), SUDO_USER }: NodeJS.ProcessEnv): readonly str
 
 /** Reads only regular files, because a kubeconfig may be a pipe that the client still has to read. */
 function readText(path: string): string {
-  return ifReadable(() => (statSync(path).isFile() ? readFileSync(path, 'utf8') : '')) ?? '';
+  return ifReadable(() => (statSync(path).isFile() ? readLimited(path).toString() : '')) ?? '';
 }
 
 function ifReadable<T>(read: () => T): T | undefined {
   try {
     return read();
   } catch (error) {
+    if (error instanceof FileTooLargeError) return undefined; // A command that uses the file reports it.
     return ignoreCodes('ENOENT', 'ENOTDIR', 'EACCES')(error);
   }
 }

@@ -1,7 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { isRecord } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
-import { ConfigError } from '@flotilla/process';
+import { ConfigError, readConfigBytes } from '@flotilla/process';
 import { decodeText, isDamagedOutsideComments, parseConfig, plainValue } from '@flotilla/yaml';
 
 /**
@@ -162,13 +161,4 @@ export function readConfigLines(path: string): string {
 export function rejectDuplicates(where: string, values: readonly string[]): void {
   const duplicate = values.find((value, index) => values.indexOf(value) < index);
   if (duplicate !== undefined) throw new ConfigError(`${where}: Duplicate value: "${duplicate}"`);
-}
-
-function readConfigBytes(path: string): Buffer {
-  try {
-    return readFileSync(path);
-  } catch (error) {
-    const missing = error instanceof Error && 'code' in error && error.code === 'ENOENT';
-    throw new ConfigError(`open ${path}: ${missing ? 'no such file or directory' : errorMessage(error)}`);
-  }
 }

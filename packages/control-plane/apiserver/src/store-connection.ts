@@ -1,6 +1,5 @@
-import { readFileSync } from 'node:fs';
 import { type Clock, errorMessage, type Logger, NotYet, waitFor, withDeadline } from '@flotilla/base';
-import { ConfigError, type DaemonContext, reloadingTls } from '@flotilla/process';
+import { ConfigError, type DaemonContext, readConfigBytes, reloadingTls } from '@flotilla/process';
 import { type KeyValueStore, openDetected } from '@flotilla/store-client';
 import type { Tracer } from '@flotilla/tracing';
 import type { ApiServerFlags } from './config.js';
@@ -19,7 +18,7 @@ export function openStore(flags: ApiServerFlags, { clock, random, log }: DaemonC
   const { etcdCertfile: cert, etcdKeyfile: key, etcdCafile: ca, etcdServers: endpoints } = flags;
   const traceparent = tracer === undefined ? {} : { traceparent: () => tracer.traceparent() };
   if (cert === undefined || key === undefined) {
-    const tls = ca === undefined ? {} : { tls: { ca: readCa(ca) } };
+    const tls = ca === undefined ? {} : { tls: { ca: readConfigBytes(ca) } };
     const store = openDetected({ endpoints, ...tls, clock, random, log, ...traceparent });
     return { store, close: () => store.close() };
   }
@@ -32,14 +31,6 @@ export function openStore(flags: ApiServerFlags, { clock, random, log }: DaemonC
       await store.close();
     },
   };
-}
-
-function readCa(path: string): Buffer {
-  try {
-    return readFileSync(path);
-  } catch {
-    throw new ConfigError(`open ${path}: cannot be read`);
-  }
 }
 
 /**

@@ -1,9 +1,9 @@
-import { readFile } from 'node:fs/promises';
 import { errorMessage } from '@flotilla/base';
 import { ApiClient } from '@flotilla/client';
 import { leaseNamespace, managerContext } from '@flotilla/controller-kit';
 import { loadConnection, runElectedDaemon } from '@flotilla/controller-kit/daemon';
 import { ConfigError, defineDaemon, type IgnoredSetting, warnIgnored, workQueueMetrics } from '@flotilla/process';
+import { readLimitedAsync } from '@flotilla/system';
 import { absentControllers } from './absent-controllers.js';
 import { withAccounts } from './accounts/accounts.js';
 import type { Controller, ControllerContext } from './controller.js';
@@ -77,7 +77,7 @@ function chosen(flags: Flags): readonly Controller[] {
 async function readOptional(flag: string, path: string | undefined): Promise<string | undefined> {
   if (path === undefined) return undefined;
   try {
-    return await readFile(path, 'utf8');
+    return (await readLimitedAsync(path)).toString();
   } catch (error) {
     throw new ConfigError(`--${flag}: ${errorMessage(error)}`);
   }

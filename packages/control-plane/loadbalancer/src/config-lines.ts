@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { errorMessage } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
+import { readLimited } from '@flotilla/system';
 import { decodeText, isDamagedOutsideComments } from '@flotilla/yaml';
 
 /** A line of haproxy.cfg or keepalived.conf that is not empty. */
@@ -21,7 +21,7 @@ export function readText(flag: string, path: string): string {
   try {
     // keepalived also starts a comment with "!", and a PEM file may have any text around its blocks.
     const isDamaged = (text: string) => !text.includes('-----BEGIN ') && isDamagedOutsideComments(text.replaceAll('!', '#'));
-    return decodeText(readFileSync(path), { isDamaged });
+    return decodeText(readLimited(path), { isDamaged });
   } catch (error) {
     throw new ConfigError(`${flag}: ${errorMessage(error)}`);
   }

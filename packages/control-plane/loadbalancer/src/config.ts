@@ -1,7 +1,7 @@
-import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { errorMessage } from '@flotilla/base';
 import { ConfigError, type MetricsClientFlags } from '@flotilla/process';
+import { readLimited } from '@flotilla/system';
 import { type Address, parseAddress } from './address.js';
 import { type BackendSection, checkServers, parseBackendSection } from './backend-section.js';
 import { readBalance } from './balance.js';
@@ -176,7 +176,7 @@ function readVirtualIpSecret({ virtualIp, keepalivedConfig, virtualIpKeyFile: fi
   if (virtualIp === undefined && keepalivedConfig === undefined)
     throw new ConfigError('--virtual-ip-key-file requires --virtual-ip');
   try {
-    const secret = readFileSync(file, 'latin1').trim();
+    const secret = readLimited(file).toString('latin1').trim();
     if (secret.length < 32) throw new Error(`${file} has fewer than 32 bytes; generate a key with "openssl rand -hex 32"`);
     return secret;
   } catch (error) {

@@ -1,8 +1,8 @@
-import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { isRecord } from '@flotilla/api';
 import { ConfigError, errorMessage } from '@flotilla/base';
 import { type ExecConfig, parseExecConfig, parseProxyUrl } from '@flotilla/http/dial';
+import { readLimitedAsync } from '@flotilla/system';
 
 /** A list is sent as one header per value. */
 export type RequestHeaders = Record<string, string | string[]>;
@@ -75,7 +75,7 @@ type Fields = Record<string, unknown>;
 export async function loadKubeconfig(path: string, options: KubeconfigOptions = {}): Promise<ConnectionConfig> {
   let bytes: Buffer;
   try {
-    bytes = await readFile(path);
+    bytes = await readLimitedAsync(path);
   } catch (error) {
     throw new KubeconfigError(`cannot read kubeconfig: ${errorMessage(error)}`);
   }
@@ -191,7 +191,7 @@ async function pem(fields: Fields, field: string, folder: string): Promise<strin
 
 async function read(path: string): Promise<string> {
   try {
-    return await readFile(path, 'utf8');
+    return (await readLimitedAsync(path)).toString();
   } catch (error) {
     throw new KubeconfigError(`cannot read a file that the kubeconfig refers to: ${errorMessage(error)}`);
   }

@@ -67,6 +67,7 @@ export {
   writePolicyEnforcement,
 } from './probe-results.js';
 export { pathExists, readIfPossible, readUnlessMissing } from './read-file.js';
+export { FileTooLargeError, fileLimits, readLimited, readLimitedAsync } from './read-limited.js';
 export { relayDatagrams } from './relay-datagrams.js';
 export { requireStdio } from './require-stdio.js';
 export { type ListedRoute, podClashes, routeProtocol, routeText, serviceClashes } from './route-overlap.js';

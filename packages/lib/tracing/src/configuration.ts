@@ -1,6 +1,7 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { ConfigError, errorMessage, urlHost } from '@flotilla/base';
 import type { Target } from '@flotilla/protobuf/grpc';
+import { readLimited } from '@flotilla/system';
 
 /** Kubernetes' TracingConfiguration, used by the API server and the kubelet. */
 export interface TracingConfiguration {
@@ -32,7 +33,7 @@ export function tracingConfiguration(members: Members): TracingConfiguration {
 export async function readTracingFile(file: string): Promise<TracingConfiguration> {
   if (!existsSync(file)) throw new ConfigError(`tracing-config-file ${file} does not exist`);
   const { parseConfig } = await import('@flotilla/yaml'); // loaded lazily: rarely needed
-  const read = () => decoded(membersOf(parseConfig(readFileSync(file))));
+  const read = () => decoded(membersOf(parseConfig(readLimited(file))));
   const configuration = explained('failed to read tracing config', read);
   return explained('failed to validate tracing configuration', () => validated(configuration));
 }

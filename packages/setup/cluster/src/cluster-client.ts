@@ -1,8 +1,9 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { ConfigError, ignoreCodes, silentLogger } from '@flotilla/base';
 import { ApiClient, type ConnectionConfig, loadKubeconfig } from '@flotilla/client';
 import { flotillaVersion, systemClock, systemRandom } from '@flotilla/process';
+import { readLimited } from '@flotilla/system';
 import { valueInKubeconfig } from './pki/kubeconfig.js';
 import { hasAdminKubeconfig, type SavedCluster, StateDir } from './state-dir.js';
 import { apiUrl } from './topology/cluster.js';
@@ -39,7 +40,7 @@ export async function openCluster(options: Readonly<Record<string, unknown>>): P
  */
 async function loadOwn(state: StateDir, { cluster }: SavedCluster): Promise<ConnectionConfig> {
   const generated = join(state.pki, adminKubeconfigName(cluster));
-  const contextOf = (path: string) => valueInKubeconfig(readFileSync(path, 'utf8'), 'current-context');
+  const contextOf = (path: string) => valueInKubeconfig(readLimited(path).toString(), 'current-context');
   if (!existsSync(generated) || contextOf(generated) === contextOf(state.kubeconfig)) return loadKubeconfig(state.kubeconfig);
 
   const own = await loadKubeconfig(generated);

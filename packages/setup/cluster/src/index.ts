@@ -15,7 +15,7 @@ export { closeState, openPaths } from './disks/close-state.js';
 export { missingDisks, recordMounts, refuseMissingDisks } from './disks/missing-disks.js';
 export { type StateEntry, scratchDirectory, surveyState, volumesDisk } from './disks/survey.js';
 export { manifestErrors } from './manifests/manifest-errors.js';
-export { manifestBytesMax, manifestPaths, manifestsDirectory } from './manifests/manifest-paths.js';
+export { manifestPaths, manifestsDirectory, readKeptManifest } from './manifests/manifest-paths.js';
 export { isFlotillaCa, isSameCa } from './pki/cluster-identity.js';
 export {
   createEncryptionKey,

@@ -1,7 +1,6 @@
-import { readFile } from 'node:fs/promises';
 import { createInterface } from 'node:readline/promises';
-import { buffer } from 'node:stream/consumers';
 import { ConfigError } from '@flotilla/process';
+import { FileTooLargeError, readLimitedAsync } from '@flotilla/system';
 import { decodeText } from '@flotilla/yaml';
 
 /**
@@ -11,8 +10,9 @@ import { decodeText } from '@flotilla/yaml';
  */
 export async function readUrl(name: 'webhook' | 'heartbeat', file: string | undefined): Promise<string | undefined> {
   if (file === undefined) return process.env[`FLOTILLA_ALERT_${name.toUpperCase()}`]?.trim() || undefined;
-  const reading = file === '-' ? buffer(process.stdin) : readFile(file);
+  const reading = file === '-' ? readLimitedAsync('standard input', process.stdin) : readLimitedAsync(file);
   const content = await reading.catch((error: NodeJS.ErrnoException) => {
+    if (error instanceof FileTooLargeError) throw error;
     throw new ConfigError(`cannot read --${name}-file (${error.code}); it takes a file that contains the URL, or "-"`);
   });
   const report = (problem: string) => {

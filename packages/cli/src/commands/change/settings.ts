@@ -1,4 +1,3 @@
-import { text } from 'node:stream/consumers';
 import { StateDir } from '@flotilla/cluster';
 import {
   changeSettings,
@@ -10,6 +9,7 @@ import {
   signSettingsHere,
 } from '@flotilla/machine';
 import { ConfigError, listFlag } from '@flotilla/process';
+import { readLimitedAsync } from '@flotilla/system';
 import { Option } from 'commander';
 import { loadDaemon } from '../../daemons.js';
 import { interruptible } from '../backup/signals.js';
@@ -49,7 +49,7 @@ export const settings = defineCommand<Flags>({
     }
 
     const request: SettingsRequest = forwarded
-      ? JSON.parse(await text(process.stdin))
+      ? JSON.parse((await readLimitedAsync('standard input', process.stdin)).toString())
       : { ...readRequest(path, set, unset), skippedChecks: parseCheckNames(skipCheck) };
     if (forwarded) hangUpWithOutput();
     if (filename === undefined) {

@@ -1,9 +1,10 @@
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { isRecord } from '@flotilla/api';
 import { errorMessage, hasCode } from '@flotilla/base';
 import { isKustomizeVersion, type Manifest, parseManifests, readManifests, type Warn } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
+import { FileTooLargeError, fileLimits, readLimited } from '@flotilla/system';
 import { parseManifestDocuments } from '@flotilla/yaml';
 
 const fileNames: readonly string[] = ['kustomization.yaml', 'kustomization.yml', 'Kustomization'];
@@ -76,9 +77,10 @@ function withoutValues(message: string): string {
 
 function fieldsOf(kustomization: string): Record<string, unknown> {
   try {
-    const value = parseManifestDocuments(readFileSync(kustomization))[0]?.value;
+    const value = parseManifestDocuments(readLimited(kustomization, fileLimits.manifest))[0]?.value;
     return isRecord(value) ? value : {};
-  } catch {
+  } catch (error) {
+    if (error instanceof FileTooLargeError) throw error;
     // kubectl reports the file's mistake.
     return {};
   }

@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { isRecord } from '@flotilla/api';
+import { fileLimits, readLimited } from '@flotilla/system';
 import { decodeYaml, parseManifestDocuments } from '@flotilla/yaml';
 
 /** Matches the keys that suggest a manifest, also in another case, or with a stray character or without the space after the colon. */
@@ -25,7 +25,7 @@ export function otherFileKind(path: string): string | undefined {
 
 function documentsOf(path: string): readonly unknown[] | undefined {
   try {
-    const text = decodeYaml(readFileSync(path));
+    const text = decodeYaml(readLimited(path, fileLimits.manifest));
     const withoutComments = path.endsWith('.json') ? text.replace(stringOrComment, '$1') : text;
     return parseManifestDocuments(withoutComments).map(({ value }) => value);
   } catch {

@@ -1,9 +1,10 @@
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { errorMessage } from '@flotilla/base';
 import { type FileSelection, type Manifest, manifestFiles, readManifestFiles, type Warn } from '@flotilla/cluster';
 import { type EnvSecret, type Input, parseEnvFile } from '@flotilla/deploy';
 import { ConfigError } from '@flotilla/process';
+import { FileTooLargeError, fileLimits, readLimited } from '@flotilla/system';
 import { decodeText, isDamagedOutsideComments } from '@flotilla/yaml';
 import { printWarning } from '../manifest-flags.js';
 import { buildKustomization, kustomizationIn, partsOf } from './kustomization.js';
@@ -66,8 +67,9 @@ function readEnvSecret(argument: string): EnvSecret {
   let text: string;
   try {
     // This also decodes UTF-16, which Windows PowerShell writes.
-    text = decodeText(readFileSync(source), { isDamaged: isDamagedOutsideComments });
+    text = decodeText(readLimited(source, fileLimits.env), { isDamaged: isDamagedOutsideComments });
   } catch (error) {
+    if (error instanceof FileTooLargeError) throw error;
     throw new ConfigError(`--secret: cannot read ${source}: ${errorMessage(error)}`);
   }
 

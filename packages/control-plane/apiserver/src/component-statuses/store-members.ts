@@ -1,8 +1,8 @@
-import { readFile } from 'node:fs/promises';
 import { storeLearnersAnnotation } from '@flotilla/api';
 import { errorMessage, type Logger } from '@flotilla/base';
 import { Agent, requestWith } from '@flotilla/http';
 import { type MemberReport, memberReportPath } from '@flotilla/store-client';
+import { readLimitedAsync } from '@flotilla/system';
 import type { ApiServerFlags } from '../config.js';
 import { componentProbeTimeoutMs } from '../limits.js';
 
@@ -40,7 +40,9 @@ export function memberLister(flags: StoreFlags, log: Logger): () => Promise<read
 }
 
 async function openAgent({ etcdCafile, etcdCertfile, etcdKeyfile }: StoreFlags): Promise<Agent> {
-  const [ca, cert, key] = await Promise.all([etcdCafile, etcdCertfile, etcdKeyfile].map((path) => path && readFile(path)));
+  const [ca, cert, key] = await Promise.all(
+    [etcdCafile, etcdCertfile, etcdKeyfile].map((path) => path && readLimitedAsync(path)),
+  );
   return new Agent({ allowH2: false, connect: { ca, cert, key, timeout: componentProbeTimeoutMs } });
 }
 

@@ -1,6 +1,5 @@
-import { readFileSync } from 'node:fs';
 import type { Logger } from '@flotilla/base';
-import { ConfigError, type ReloadingTls, reloadingTls } from '@flotilla/process';
+import { type ReloadingTls, readConfigBytes, reloadingTls } from '@flotilla/process';
 import { BackendClient } from '../forwarding/backend-client.js';
 import { kubeletClientsMax } from '../limits.js';
 import { verifyKubelet } from './verify-kubelet.js';
@@ -41,7 +40,7 @@ export class KubeletClient {
     this.addressTypes = addressTypes;
     this.#material =
       cert === undefined || key === undefined ? undefined : reloadingTls({ cert, key, ...(ca === undefined ? {} : { ca }) }, log);
-    this.#ca = this.#material === undefined && ca !== undefined ? read(ca) : undefined;
+    this.#ca = this.#material === undefined && ca !== undefined ? readConfigBytes(ca) : undefined;
     this.#material?.onChange(() => {
       for (const client of this.#nodes.values()) client.retire();
       this.#nodes.clear();
@@ -87,13 +86,5 @@ export class KubeletClient {
     });
     client.moreHeaders = () => this.moreHeaders();
     return client;
-  }
-}
-
-function read(path: string): Buffer {
-  try {
-    return readFileSync(path);
-  } catch (error) {
-    throw new ConfigError(`open ${path}: ${error instanceof Error && 'code' in error ? String(error.code) : String(error)}`);
   }
 }

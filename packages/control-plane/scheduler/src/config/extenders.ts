@@ -1,8 +1,8 @@
-import { readFileSync } from 'node:fs';
 import { type ConnectionOptions, createSecureContext } from 'node:tls';
 import { errorMessage } from '@flotilla/base';
 import { parseDuration } from '@flotilla/process';
 import { isExtendedResource } from '@flotilla/scheduling';
+import { readLimited } from '@flotilla/system';
 
 /** An entry of `extenders` in a KubeSchedulerConfiguration. An empty verb means that the extender lacks that step. */
 export interface ExtenderConfig {
@@ -88,7 +88,7 @@ function readTls(given: unknown): ConnectionOptions {
   if (fields.serverName !== '') tls.servername = fields.serverName;
   for (const part of ['ca', 'cert', 'key'] as const) {
     if (fields[`${part}Data`] !== '') tls[part] = Buffer.from(fields[`${part}Data`], 'base64').toString();
-    else if (fields[`${part}File`] !== '') tls[part] = readFileSync(fields[`${part}File`], 'utf8');
+    else if (fields[`${part}File`] !== '') tls[part] = readLimited(fields[`${part}File`]).toString();
   }
   if (fields.insecure && tls.ca !== undefined) throw new Error('tlsConfig.insecure cannot be combined with a CA');
   if ((tls.cert === undefined) !== (tls.key === undefined)) throw new Error('tlsConfig needs both a certificate and its key');

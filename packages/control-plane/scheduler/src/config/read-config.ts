@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { errorMessage } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
+import { readLimited } from '@flotilla/system';
 import { defaultTiming, type QueueTiming } from '../limits.js';
 import { type ExtenderConfig, readExtenders } from './extenders.js';
 import { rangeProblems } from './ranges.js';
@@ -67,7 +67,7 @@ export async function readSchedulerConfig(file: string | undefined): Promise<Sch
   let extenders: readonly ExtenderConfig[];
   try {
     // The cast is not verified here; the fields are validated where they are used.
-    given = parseConfig(readFileSync(file)) as GivenConfig | null;
+    given = parseConfig(readLimited(file)) as GivenConfig | null;
     extenders = readExtenders(given?.extenders ?? []);
   } catch (error) {
     throw fail(errorMessage(error));

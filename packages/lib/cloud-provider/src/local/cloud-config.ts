@@ -1,7 +1,7 @@
-import { readFileSync } from 'node:fs';
 import { isRecord } from '@flotilla/api';
 import { errorMessage, isIpv4 } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
+import { readLimited } from '@flotilla/system';
 import { parseTextDocuments } from '@flotilla/yaml';
 
 const fields = ['internalIP', 'externalIP', 'instanceType', 'zone', 'region', 'state'] as const;
@@ -22,7 +22,7 @@ export function readCloudConfig(path: string | undefined): CloudConfig {
   if (path === undefined) return { instances: undefined };
   try {
     // Parse every scalar as a string, so that a zone named 01 does not become a number.
-    const [file, ...others] = parseTextDocuments(readFileSync(path));
+    const [file, ...others] = parseTextDocuments(readLimited(path));
     if (others.length > 0) throw new Error('the file has multiple documents; keep one');
     const { instances } = mapping(file, 'the file', ['instances']);
     const entries = Object.entries(mapping(instances, 'instances'));

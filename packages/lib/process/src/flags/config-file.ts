@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs';
 import { ConfigError, errorMessage } from '@flotilla/base';
+import { readLimited } from '@flotilla/system';
 import type { Command, Option } from 'commander';
 import { type ComponentConfig, flagsOfConfig } from './component-config.js';
 import type { IgnoredSetting } from './flag-table.js';
@@ -57,7 +57,7 @@ async function readMapping(command: Command, path: string, ownKind: string | und
   const { parseConfig } = await import('@flotilla/yaml');
   let document: unknown;
   try {
-    const bytes = readFileSync(path);
+    const bytes = readLimited(path);
     document = parseConfig(bytes);
     const isComponentConfig = ownKind !== undefined && (document as { readonly kind?: unknown } | null)?.kind === ownKind;
     // In a file of `flag-name: value` lines, parse YAML's `yes` as true only for boolean flags, and as a string otherwise.

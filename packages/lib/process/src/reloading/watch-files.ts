@@ -1,6 +1,7 @@
-import { type FSWatcher, readFileSync, watch } from 'node:fs';
+import { type FSWatcher, watch } from 'node:fs';
 import { dirname } from 'node:path';
 import { ConfigError, type Logger } from '@flotilla/base';
+import { FileTooLargeError, readLimited } from '@flotilla/system';
 
 /** The debounce delay, because a certificate rotation writes several files. */
 const settleMs = 200;
@@ -48,8 +49,9 @@ export function watchFiles(paths: readonly string[], changed: () => void, log: L
 /** @throws ConfigError */
 export function readConfigBytes(path: string): Buffer {
   try {
-    return readFileSync(path);
+    return readLimited(path);
   } catch (error) {
+    if (error instanceof FileTooLargeError) throw error;
     const reason = error instanceof Error ? error.message.replace(/^\w+: (.*), open .*$/, '$1') : String(error);
     throw new ConfigError(`open ${path}: ${reason}`);
   }

@@ -1,7 +1,7 @@
-import { readFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { errorMessage, type Logger } from '@flotilla/base';
+import { readLimitedAsync } from '@flotilla/system';
 import { parseReference } from '../reference.js';
 import type { Credentials } from './credentials.js';
 import { credentialsFor } from './keyring.js';
@@ -30,7 +30,11 @@ export async function dockerCredentials(
   for (const dir of [...dirs, env['DOCKER_CONFIG'] || join(homedir(), '.docker')]) {
     const path = join(dir, 'config.json');
     try {
-      const { auths = {}, credsStore, credHelpers } = parseSecretJson<DockerConfig>(await readFile(path, 'utf8'), 'the file');
+      const {
+        auths = {},
+        credsStore,
+        credHelpers,
+      } = parseSecretJson<DockerConfig>((await readLimitedAsync(path)).toString(), 'the file');
       found.push(
         ...credentialsFor(image, [JSON.stringify({ auths })]).filter((credential) => Object.keys(credential).length > 0),
       );

@@ -1,5 +1,5 @@
-import { readFile } from 'node:fs/promises';
 import { ConfigError, errorMessage } from '@flotilla/base';
+import { readLimitedAsync } from '@flotilla/system';
 import { parseConfig } from '@flotilla/yaml';
 import type { Credentials } from '../credentials/credentials.js';
 
@@ -32,7 +32,7 @@ export interface RegistrySettings {
 export async function readRegistryHosts(path: string): Promise<Readonly<Record<string, RegistryHostSettings>>> {
   let value: unknown;
   try {
-    value = parseConfig(await readFile(path));
+    value = parseConfig(await readLimitedAsync(path));
   } catch (error) {
     throw new ConfigError(`registries: ${path}: ${errorMessage(error)}`);
   }

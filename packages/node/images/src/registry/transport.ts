@@ -1,6 +1,5 @@
-import { readFileSync } from 'node:fs';
 import { HttpClient, proxyFromEnvironment, type Router } from '@flotilla/http/dial';
-import { trustedCas } from '@flotilla/system';
+import { readLimited, trustedCas } from '@flotilla/system';
 import { ImageError } from '../image-error.js';
 import { bodyTimeoutMs, connectTimeoutMs, headersTimeoutMs } from '../limits.js';
 import type { RegistrySettings } from './settings.js';
@@ -26,7 +25,7 @@ function routerOf({ proxy: socketUrl }: RegistrySettings): Router {
 
 function readCertificates(path: string): string {
   try {
-    return readFileSync(path, 'utf8');
+    return readLimited(path).toString();
   } catch (error) {
     // The cast is safe, because fs throws only Errors.
     throw new ImageError('InvalidArgument', `unable to load CA file: ${(error as Error).message}`);

@@ -1,7 +1,8 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { isRecord, jsonMergePatch } from '@flotilla/api';
 import { ConfigError, compareText, errorMessage } from '@flotilla/base';
+import { readLimited } from '@flotilla/system';
 import { configApiVersion, configKind } from './kubelet-configuration.js';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -14,7 +15,7 @@ type Fields = Readonly<Record<string, unknown>>;
 export async function readConfigurationFile(file: string): Promise<Fields> {
   const { parseConfig } = await import('@flotilla/yaml'); // Imported lazily: most kubelets have no configuration file.
   // Errors need no handling here, because the flag parser has already read this file successfully.
-  const document: unknown = parseConfig(readFileSync(file));
+  const document: unknown = parseConfig(readLimited(file));
   if (!isRecord(document) || document['kind'] === undefined) return {};
   return fieldsOf(document, `--config ${file}`);
 }
@@ -40,7 +41,7 @@ export async function withDropIns(fields: Fields, dir: string, onSkipped: (file:
       onSkipped(file);
       continue;
     }
-    const document: unknown = read(file, () => parseConfig(readFileSync(file)));
+    const document: unknown = read(file, () => parseConfig(readLimited(file)));
     const patch = fieldsOf(isRecord(document) ? document : {}, `--config-dir: ${file}`);
     merged = jsonMergePatch(merged, patch) as Fields; // The cast is safe, because merging two mappings yields a mapping.
   }

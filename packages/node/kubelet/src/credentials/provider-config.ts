@@ -1,8 +1,9 @@
-import { access, constants, readdir, readFile, stat } from 'node:fs/promises';
+import { access, constants, readdir, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { isRecord } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { ConfigError, parseDuration } from '@flotilla/process';
+import { readLimitedAsync } from '@flotilla/system';
 import { parseConfig } from '@flotilla/yaml';
 import { isStrings, readTokenAttributes, type TokenAttributes } from './token-attributes.js';
 
@@ -26,7 +27,7 @@ export async function readProviderConfigs(path: string, binDir: string): Promise
     const names = (await stat(path)).isDirectory() ? (await readdir(path)).filter((name) => /\.(json|ya?ml)$/.test(name)) : [''];
     const providers: ProviderConfig[] = [];
     for (const name of names.sort()) {
-      const value: unknown = parseConfig(await readFile(join(path, name)));
+      const value: unknown = parseConfig(await readLimitedAsync(join(path, name)));
       if (!isRecord(value) || value['kind'] !== 'CredentialProviderConfig' || !Array.isArray(value['providers']))
         throw new Error(`${name || 'the file'} must be a CredentialProviderConfig with a list of providers`);
       providers.push(...value['providers'].map((provider) => readProvider(provider, binDir)));

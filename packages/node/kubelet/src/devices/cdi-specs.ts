@@ -1,8 +1,9 @@
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isRecord } from '@flotilla/api';
 import { errorMessage, ignoreCodes } from '@flotilla/base';
 import type { CdiEdits } from '@flotilla/runtimes';
+import { readLimitedAsync } from '@flotilla/system';
 import { parseConfig } from '@flotilla/yaml';
 
 interface CdiSpec {
@@ -40,7 +41,7 @@ async function readSpecs(directory: string, problems: string[]): Promise<CdiSpec
     const file = join(directory, name);
     try {
       // The cast is safe, because the value has the shape of a spec.
-      specs.push({ ...(specShape(parseConfig(await readFile(file)), 'spec') as CdiSpec), file });
+      specs.push({ ...(specShape(parseConfig(await readLimitedAsync(file)), 'spec') as CdiSpec), file });
     } catch (error) {
       problems.push(`${file}: ${errorMessage(error)}`);
     }

@@ -1,7 +1,8 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import type { Pod } from '@flotilla/api';
 import { ignoreCodes } from '@flotilla/base';
 import type { DnsConfig } from '@flotilla/runtimes';
+import { readLimited } from '@flotilla/system';
 
 /**
  * The limits of libc resolvers on name servers and search domains. An overlong search domain makes some
@@ -91,10 +92,10 @@ export function parseResolvConf(text: string): DnsConfig {
 /** Reads the host's resolver settings. They are empty if the file is missing. */
 export function readHostDns(path: string, resolvedPath = '/run/systemd/resolve/resolv.conf'): DnsConfig {
   try {
-    const dns = parseResolvConf(readFileSync(path, 'utf8'));
+    const dns = parseResolvConf(readLimited(path).toString());
     // Pods cannot reach systemd-resolved's stub on the node's loopback; it lists its upstream servers in another file.
     const isStub = dns.servers.join() === '127.0.0.53' && existsSync(resolvedPath);
-    return isStub ? parseResolvConf(readFileSync(resolvedPath, 'utf8')) : dns;
+    return isStub ? parseResolvConf(readLimited(resolvedPath).toString()) : dns;
   } catch (error) {
     ignoreCodes('ENOENT')(error);
     return { servers: [], searches: [], options: [] };

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { errorMessage } from '@flotilla/base';
-import { checkoutRoot } from '@flotilla/system';
+import { checkoutRoot, readLimited } from '@flotilla/system';
 import type { EnvEntry, Image, ImageSpec } from '../runtime.js';
 import { RuntimeError } from '../runtime.js';
 
@@ -73,7 +73,7 @@ export class ImageCatalog {
     const images = new Map<string, CatalogImage>();
     for (const folder of this.#folders) {
       for (const file of jsonFiles(folder)) {
-        const image = parseCatalogImage(file, readFileSync(file, 'utf8'));
+        const image = parseCatalogImage(file, readLimited(file).toString());
         images.set(image.name, image);
       }
     }

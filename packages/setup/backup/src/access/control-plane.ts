@@ -1,10 +1,10 @@
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ConfigError, silentLogger } from '@flotilla/base';
 import { ApiClient, loadKubeconfig } from '@flotilla/client';
 import { certificateNames, flagOf, kubeconfigNames, type SavedCluster, type StateDir, storeOf } from '@flotilla/cluster';
 import { systemClock, systemRandom } from '@flotilla/process';
 import { openDetected } from '@flotilla/store-client';
+import { readLimited } from '@flotilla/system';
 import { defaultPrefix, Registry } from './registry.js';
 
 /** An administrator's access to the cluster, from one of its control planes. */
@@ -37,9 +37,9 @@ export async function withControlPlane<T>(state: StateDir, work: (plane: Control
   const { endpoints, caFile, certFile, keyFile } = storeOf(saved.cluster, state, certificateNames.storeClient, 'outside');
   // Each connection reads the files again, because a task can outlast a CA rotation.
   const tls = () => ({
-    ...(caFile !== undefined && { ca: readFileSync(caFile) }),
-    ...(certFile !== undefined && { cert: readFileSync(certFile) }),
-    ...(keyFile !== undefined && { key: readFileSync(keyFile) }),
+    ...(caFile !== undefined && { ca: readLimited(caFile) }),
+    ...(certFile !== undefined && { cert: readLimited(certFile) }),
+    ...(keyFile !== undefined && { key: readLimited(keyFile) }),
   });
   const prefix = flagOf(first, 'etcd-prefix') ?? defaultPrefix;
   const config = encryptionConfigOf(saved);

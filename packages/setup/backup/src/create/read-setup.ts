@@ -1,8 +1,7 @@
-import { readFileSync, statSync } from 'node:fs';
 import { relative } from 'node:path';
 import type { Node } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
-import { manifestBytesMax, manifestPaths, manifestsDirectory } from '@flotilla/cluster';
+import { manifestPaths, manifestsDirectory, readKeptManifest } from '@flotilla/cluster';
 import type { ControlPlane } from '../access/control-plane.js';
 import type { Setup } from '../archive/setup.js';
 import { SharedSchedules } from '../schedule-state/shared-schedules.js';
@@ -19,11 +18,7 @@ export async function readSetup(plane: ControlPlane, nodes: readonly Node[], war
     }
   };
   const manifests = unlessUnreadable(directory, () => manifestPaths(directory)).flatMap((path) =>
-    unlessUnreadable(path, () => {
-      const stats = statSync(path);
-      if (!stats.isFile() || stats.size > manifestBytesMax) throw new Error('it is too large, or not a regular file');
-      return [[relative(directory, path), readFileSync(path, 'base64')] as const];
-    }),
+    unlessUnreadable(path, () => [[relative(directory, path), readKeptManifest(path).toString('base64')] as const]),
   );
   return {
     manifests: Object.fromEntries(manifests),

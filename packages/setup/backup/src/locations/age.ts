@@ -1,7 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { ConfigError, errorMessage } from '@flotilla/base';
-import { ByteReader } from '@flotilla/system';
+import { ByteReader, readLimited } from '@flotilla/system';
 import { decodeText, isDamagedOutsideComments } from '@flotilla/yaml';
 import { Decrypter, Encrypter } from 'age-encryption';
 import type { Sink } from '../archive/archive-writer.js';
@@ -98,7 +97,7 @@ function decrypterFor({ passwordFile, identityFile }: FileKeys): Decrypter | und
     throw new ConfigError(`${identityFile}: ${problem}`);
   };
   const options = { isDamaged: isDamagedOutsideComments, report };
-  const lines = identityFile === undefined ? [] : decodeText(readFileSync(identityFile), options).split('\n');
+  const lines = identityFile === undefined ? [] : decodeText(readLimited(identityFile), options).split('\n');
   try {
     for (const line of lines.map((untrimmed) => untrimmed.trim()))
       if (line !== '' && !line.startsWith('#')) decrypter.addIdentity(line);

@@ -1,7 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { ConfigError, networkErrorText } from '@flotilla/base';
 import { HttpClient, proxyFromEnvironment } from '@flotilla/http/dial';
-import { trustedCas } from '@flotilla/system';
+import { readLimited, trustedCas } from '@flotilla/system';
 import { AwsV4Signer } from 'aws4fetch';
 import { bucketResponseBytesMax, errorTextMax } from '../limits.js';
 import { printable } from '../reporter.js';
@@ -45,7 +44,7 @@ export class Bucket {
 
     const proxyFor = proxyFromEnvironment(settings);
     const caFile = settings['SSL_CERT_FILE'];
-    const ca = [...trustedCas(), ...(caFile === undefined ? [] : [readFileSync(caFile, 'utf8')])];
+    const ca = [...trustedCas(), ...(caFile === undefined ? [] : [readLimited(caFile).toString()])];
     this.#client = new HttpClient({ router: (url) => [{ proxy: proxyFor(url) }], tls: { ca } });
   }
 

@@ -1,8 +1,8 @@
 import { isUtf8 } from 'node:buffer';
-import { readFileSync } from 'node:fs';
 import { posix, resolve } from 'node:path';
 import { unescape as percentDecode } from 'node:querystring';
 import { ConfigError } from '@flotilla/base';
+import { readLimited } from '@flotilla/system';
 
 /** restic's environment variables: the repository, its password, and the credentials for S3. */
 export type RepositorySettings = Readonly<Record<string, string>>;
@@ -33,7 +33,7 @@ export function repositorySettings(
 
 /** A file that is not UTF-8 only gets a warning, because existing backups are encrypted with the password that it yields. */
 export function readPassword(file: string, warn = (line: string): unknown => process.stderr.write(`${line}\n`)): string {
-  const bytes = readFileSync(file);
+  const bytes = readLimited(file);
   if (!isUtf8(bytes))
     warn(
       `Warning: ${file} is not valid UTF-8, but perhaps Windows-1252 or UTF-16, so the password is not the one that an editor shows. Keep this file for existing backups, and save a copy as UTF-8 for new ones`,

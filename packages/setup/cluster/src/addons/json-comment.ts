@@ -1,5 +1,5 @@
-/** Matches a JSON string, or any other non-whitespace character. */
-const tokens = /"(?:[^"\\]|\\.)*"|\S/g;
+/** Matches a JSON string, or any other non-whitespace character. An unclosed string matches too, so that it is scanned only once. */
+const tokens = /"(?:[^"\\]|\\.)*"?|\S/g;
 
 /**
  * Returns kubectl's error message for JSON that contains a JavaScript comment, or undefined if

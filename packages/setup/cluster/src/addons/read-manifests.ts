@@ -1,7 +1,7 @@
-import { readFileSync } from 'node:fs';
 import { isRecord, type KubernetesObject } from '@flotilla/api';
-import { errorMessage } from '@flotilla/base';
+import { errorMessage, hasCode } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
+import { FileTooLargeError, fileLimits, readLimited } from '@flotilla/system';
 import { decodeYaml, parseManifestDocuments, type YamlDocument } from '@flotilla/yaml';
 import { secretShapeProblem, type Warn, warnOfDroppedValues } from './dropped-values.js';
 import { jsonCommentProblem } from './json-comment.js';
@@ -19,22 +19,34 @@ export const rethrow: OnInvalid = (error) => {
  */
 export function readManifests(path: string, warn?: Warn, onInvalid: OnInvalid = rethrow): KubernetesObject[] {
   const source = path === '-' ? 'STDIN' : path;
-  let text: string;
+  let bytes: Buffer;
   try {
-    text = decodeYaml(readFileSync(path === '-' ? 0 : path));
+    bytes = readLimited(path === '-' ? 0 : path, fileLimits.manifest);
   } catch (error) {
-    const isMissing = error instanceof Error && 'code' in error && error.code === 'ENOENT';
-    if (isMissing) throw new ConfigError(`the path "${path}" does not exist`);
+    if (error instanceof FileTooLargeError) throw error;
+    if (hasCode(error, 'ENOENT')) throw new ConfigError(`the path "${path}" does not exist`);
     throw new ConfigError(`error reading ${source}: ${errorMessage(error)}`);
   }
-  return parseManifests(text, source, warn, onInvalid);
+  return parseManifests(bytes, source, warn, onInvalid);
 }
 
 /**
- * @param path the source of the text, for messages
+ * @param path the source of the content, for messages
  * @param warn called for input that kubectl would drop or change silently
  */
-export function parseManifests(text: string, path: string, warn?: Warn, onInvalid: OnInvalid = rethrow): KubernetesObject[] {
+export function parseManifests(
+  content: string | Uint8Array,
+  path: string,
+  warn?: Warn,
+  onInvalid: OnInvalid = rethrow,
+): KubernetesObject[] {
+  let text: string;
+  try {
+    text = decodeYaml(content);
+  } catch (error) {
+    throw new ConfigError(`error reading ${path}: ${errorMessage(error)}`);
+  }
+
   const comment = jsonCommentProblem(text);
   if (comment !== undefined) throw new ConfigError(`error parsing ${path}: ${comment}`);
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -29,7 +29,7 @@ function setUp(t: TestContext) {
     });
     return applied.join();
   };
-  return { root, write, sync, rejected, failing: () => directory.errors.map(({ path }) => basename(path)) };
+  return { root, directory, write, sync, rejected, failing: () => directory.errors.map(({ path }) => basename(path)) };
 }
 
 test('manifests are applied in the order of their paths, once per version, when they have stopped changing', async (t) => {
@@ -68,4 +68,24 @@ test('a listing that fails causes no manifest to be applied again', async (t) =>
   rmSync(root);
   renameSync(`${root}.aside`, root);
   assert.deepEqual([await sync(), await sync()], ['', '']);
+});
+
+test('a file that cannot be parsed is not parsed again until it changes', async (t) => {
+  const { root, write, sync, failing } = setUp(t);
+  writeFileSync(join(root, 'a.yaml'), '[');
+  const decode = t.mock.method(TextDecoder.prototype, 'decode');
+  for (let round = 0; round < 4; round++) await sync();
+  assert.deepEqual([decode.mock.callCount(), failing()], [1, ['a.yaml']]);
+
+  write('a.yaml', 'a');
+  assert.deepEqual([await sync(), await sync(), failing()], ['', 'a', []]);
+});
+
+test('a file beyond the size limit is named with the limit, and holds up no other', async (t) => {
+  const { root, directory, write, sync } = setUp(t);
+  write('a.yaml', 'a');
+  truncateSync(join(root, 'a.yaml'), 16 * 2 ** 20 + 1);
+  write('b.yaml', 'b');
+  assert.deepEqual([await sync(), await sync()], ['', 'b']);
+  assert.match(directory.errors[0]?.message ?? '', /a\.yaml is larger than 16 MiB, the limit .*; split it/);
 });

@@ -2,9 +2,9 @@ import { statSync } from 'node:fs';
 import { type KubernetesObject, StatusError } from '@flotilla/api';
 import { type Clock, errorMessage, type Logger } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
-import { readManifests } from '../addons/read-manifests.js';
+import { parseManifests } from '../addons/read-manifests.js';
 import type { ManifestError } from './manifest-errors.js';
-import { manifestBytesMax, manifestPaths } from './manifest-paths.js';
+import { manifestPaths, readKeptManifest } from './manifest-paths.js';
 
 const retryMs = { first: 1_000, last: 60_000 } as const;
 
@@ -56,22 +56,25 @@ export class ManifestDirectory {
 
   async #applyFile(path: string, progress: Progress, apply: ApplyObject): Promise<void> {
     const error = await this.#applyPending(path, progress, apply).catch(errorMessage);
+    const isFinal = progress.pending?.length === 0;
     if (error === undefined) this.#log.info({ path }, 'applied a manifest');
-    else if (error !== progress.error) this.#log.warn({ path, error }, 'failed to apply a manifest; retrying');
+    else if (error !== progress.error)
+      this.#log.warn({ path, error }, `failed to apply a manifest; ${isFinal ? 'correct the file' : 'retrying'}`);
     progress.error = error;
 
     const delayMs = Math.min(retryMs.last, retryMs.first * 2 ** progress.failures);
     progress.failures++;
-    progress.dueMs = error === undefined ? Number.POSITIVE_INFINITY : this.#clock.monotonicMs() + delayMs;
+    progress.dueMs = isFinal ? Number.POSITIVE_INFINITY : this.#clock.monotonicMs() + delayMs;
   }
 
   /** @returns the error of the first object that was rejected */
   async #applyPending(path: string, progress: Progress, apply: ApplyObject): Promise<string | undefined> {
-    const stats = statSync(path);
-    if (!stats.isFile() || stats.size > manifestBytesMax)
-      return `it must be a regular file of at most ${manifestBytesMax / 2 ** 20} MiB`;
+    if (progress.pending === undefined) {
+      const bytes = readKeptManifest(path);
+      progress.pending = []; // If parsing fails, there is nothing to retry until the file changes.
+      progress.pending = parseManifests(bytes, path, (warning) => this.#log.warn({}, warning));
+    }
 
-    progress.pending ??= readManifests(path, (warning) => this.#log.warn({}, warning));
     const rejected = new Map<KubernetesObject, string>();
     for (const object of progress.pending) {
       await apply(object).catch((error: unknown) => {

@@ -1,11 +1,11 @@
 /** Kubeconfigs that other tools write too. Flotilla changes only its own entries in them. */
-import { chownSync, closeSync, mkdirSync, openSync, readFileSync, realpathSync, rmSync, statSync } from 'node:fs';
+import { chownSync, closeSync, mkdirSync, openSync, realpathSync, rmSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { isRecord } from '@flotilla/api';
 import { ConfigError, errorMessage, ignoreCodes } from '@flotilla/base';
-import { pathExists, writeFileAtomic } from '@flotilla/system';
+import { pathExists, readLimited, writeFileAtomic } from '@flotilla/system';
 import { parseConfig, stringifyYaml } from '@flotilla/yaml';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -27,7 +27,7 @@ const lockPollMs = 50;
  */
 export function readKubeconfigFile(path: string): KubeconfigFile {
   try {
-    const file = (pathExists(path) ? parseConfig(readFileSync(path), { allowsDuplicates: true }) : undefined) ?? {};
+    const file = (pathExists(path) ? parseConfig(readLimited(path), { allowsDuplicates: true }) : undefined) ?? {};
     if (!isRecord(file)) throw new Error('it is not a mapping');
     const [clusters, users, contexts] = ['clusters', 'users', 'contexts'].map((field) => {
       const entries = file[field] ?? [];
@@ -123,7 +123,7 @@ export function clusterEntry(file: KubeconfigFile, name: unknown, path: string):
   const caFile = resolve(dirname(path), String(cluster['certificate-authority'] ?? ''));
   const data = Buffer.from(String(cluster['certificate-authority-data'] ?? ''), 'base64').toString();
   const isFile = data === '' && statSync(caFile, { throwIfNoEntry: false })?.isFile() === true;
-  return { server: String(cluster['server'] ?? ''), ca: isFile ? readFileSync(caFile, 'utf8') : data };
+  return { server: String(cluster['server'] ?? ''), ca: isFile ? readLimited(caFile).toString() : data };
 }
 
 export function clusterOfContext(file: KubeconfigFile, name: unknown, path: string): ClusterEntry | undefined {

@@ -1,7 +1,7 @@
-import { readFileSync } from 'node:fs';
 import { isRecord } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
+import { readLimited } from '@flotilla/system';
 import { decodeYaml, parseConfigDocuments } from '@flotilla/yaml';
 import { type ConfigPart, checkFields } from './config-fields.js';
 import { isTextField } from './text-fields.js';
@@ -35,7 +35,7 @@ const parts: ReadonlyMap<unknown, ConfigPart> = new Map([
 export function readConfigFile(path: string): KubeadmConfig {
   let text: string;
   try {
-    text = decodeYaml(readFileSync(path));
+    text = decodeYaml(readLimited(path));
   } catch (error) {
     throw new ConfigError(`--config: ${errorMessage(error)}`);
   }

@@ -5,6 +5,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { checkoutRoot, shellQuote } from '@flotilla/cluster';
 import { ConfigError, flotillaVersion } from '@flotilla/process';
+import { readLimited } from '@flotilla/system';
 
 export const architectures = ['amd64', 'arm64'] as const;
 export type Architecture = (typeof architectures)[number];
@@ -66,7 +67,7 @@ export function verifiedArchives(
   if (!existsSync(list))
     throw new ConfigError(`--archive: ${path} is not a release, because it has no ${checksumsFile}; ${advice}`);
 
-  const listedNames = [...parseChecksums(readFileSync(list, 'utf8')).keys()];
+  const listedNames = [...parseChecksums(readLimited(list).toString()).keys()];
   const [first, ...others] = listedNames
     .map((name) => join(path, name))
     .filter((file) => wanted.some((architecture) => architecture === architectureOf(file)) && existsSync(file))
@@ -96,7 +97,7 @@ function verifiedFile(path: string): Archive {
   if (!existsSync(list)) throw new ConfigError(`--archive: ${list} does not exist; copy it from the release`);
 
   const sha256 = sha256Of(path);
-  if (sha256 !== listedChecksum(readFileSync(list, 'utf8'), basename(path)))
+  if (sha256 !== listedChecksum(readLimited(list).toString(), basename(path)))
     throw new ConfigError(`--archive: ${path} does not match ${list}; copy both from the release again`);
   return { path: resolve(path), architecture, version, sha256 };
 }

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { errorMessage } from '@flotilla/base';
 import {
   cert,
@@ -12,7 +12,7 @@ import {
   storeOf,
 } from '@flotilla/cluster';
 import { systemClock } from '@flotilla/process';
-import { connectTcp } from '@flotilla/system';
+import { connectTcp, readLimited } from '@flotilla/system';
 import { Agent, request } from 'undici';
 import { discoveryTimeoutMs } from '../waiting/limits.js';
 import type { Check } from './check.js';
@@ -73,7 +73,7 @@ export async function getFromStore(
   url: URL,
   store: ExternalStore,
 ): Promise<{ readonly statusCode: number; readonly text: string }> {
-  const [ca, cert, key] = [store.caFile, store.certFile, store.keyFile].map((file) => file && readFileSync(file, 'utf8'));
+  const [ca, cert, key] = [store.caFile, store.certFile, store.keyFile].map((file) => file && readLimited(file).toString());
   const dispatcher = new Agent({
     allowH2: false,
     connect: { ca, cert, key, timeout: discoveryTimeoutMs },

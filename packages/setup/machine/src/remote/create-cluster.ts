@@ -1,11 +1,11 @@
-import { mkdtempSync, readFileSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { isIPv4 } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { errorMessage } from '@flotilla/base';
 import { refuseDowngrade, shellQuote } from '@flotilla/cluster';
 import { ConfigError, flotillaVersion, unnumberedVersion, withProgress } from '@flotilla/process';
-import { withTemporary } from '@flotilla/system';
+import { readLimited, withTemporary } from '@flotilla/system';
 import { joinConfiguration } from '../cluster/join-command.js';
 import { type Archive, installedArchive } from '../distribution/archive.js';
 import { hostsEntryScript } from '../local/hosts-entry.js';
@@ -230,7 +230,7 @@ export function localDomain(
 
 export function readUpload(path: string): string {
   try {
-    return readFileSync(path, 'utf8');
+    return readLimited(path).toString();
   } catch (error) {
     throw new ConfigError(`spec.etcd.external: ${errorMessage(error)}`);
   }

@@ -1,7 +1,7 @@
-import { readFileSync } from 'node:fs';
 import { errorMessage } from '@flotilla/base';
 import { shellQuote } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
+import { readLimited } from '@flotilla/system';
 import { decodeYaml } from '@flotilla/yaml';
 import type { Print } from '../local/operation.js';
 import { type ClusterFile, parseClusterFile, type RemoteHost } from './cluster-file.js';
@@ -19,7 +19,7 @@ export interface RemoteCluster {
 export function readClusterFile(path: string): ClusterFile {
   let text: string;
   try {
-    text = decodeYaml(readFileSync(path));
+    text = decodeYaml(readLimited(path));
   } catch (error) {
     throw new ConfigError(`--filename: ${errorMessage(error)}`);
   }

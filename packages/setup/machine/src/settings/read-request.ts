@@ -5,6 +5,7 @@ import { dirname, isAbsolute, resolve } from 'node:path';
 import { errorMessage } from '@flotilla/base';
 import { flagSections } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
+import { readLimited } from '@flotilla/system';
 import { decodeYaml, parseConfigDocuments } from '@flotilla/yaml';
 import { checkEndpoint, givenCidrs, readSettings } from '../config/cluster-settings.js';
 import { type KubeadmConfig, parseConfig, textAt } from '../config/config-file.js';
@@ -54,7 +55,7 @@ export function readRequest(path: string | undefined, pairs: readonly string[], 
 function readFile(path: string): ReturnType<typeof requestOfConfig> {
   let text: string;
   try {
-    text = decodeYaml(readFileSync(path === '-' ? 0 : path));
+    text = decodeYaml(readLimited(path === '-' ? 0 : path));
   } catch (error) {
     throw new ConfigError(`cannot read the settings: ${errorMessage(error)}`);
   }

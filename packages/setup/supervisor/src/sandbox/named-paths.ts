@@ -1,6 +1,7 @@
-import { readdirSync, readFileSync, type Stats, statSync } from 'node:fs';
+import { readdirSync, type Stats, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, parse, resolve } from 'node:path';
 import { ignoreCodes } from '@flotilla/base';
+import { FileTooLargeError, readLimited } from '@flotilla/system';
 
 /** A directory in which a daemon creates files. */
 export interface OutputDirectory {
@@ -82,10 +83,17 @@ function pathsIn(key: string, value: string, bases: readonly string[]): readonly
   });
 }
 
-/** A file that cannot be parsed names nothing; the daemon reports its error. */
+/** A file that is too large or cannot be parsed names nothing; the daemon reports its error. */
 async function readDocuments(path: string): Promise<unknown> {
   if (!statOf(path)?.isFile()) return undefined;
-  const bytes = readFileSync(path);
+  let bytes: Buffer;
+  try {
+    bytes = readLimited(path);
+  } catch (error) {
+    if (error instanceof FileTooLargeError) return undefined;
+    throw error;
+  }
+
   try {
     return JSON.parse(bytes.toString());
   } catch {

@@ -1,9 +1,9 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
 import { resourceTypes } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import type { ApiClient, ObjectReader } from '@flotilla/client';
 import { done, type ReconcileResult } from '@flotilla/controller-kit';
+import { readLimitedAsync } from '@flotilla/system';
 import type { Controller } from '../../controller.js';
 import type { SigningSettings } from '../../settings.js';
 import { unlessNotFound } from '../../shared/not-found.js';
@@ -97,7 +97,8 @@ async function updateStatus(client: ApiClient, request: Request, signal: AbortSi
  * @throws if the key does not match the certificate, as when only one file has been replaced so far
  */
 export async function readKeyPair({ certFile, keyFile }: SigningSettings): Promise<{ cert: string; key: string }> {
-  const [cert, key] = await Promise.all([readFile(certFile, 'utf8'), readFile(keyFile, 'utf8')]);
+  const read = async (path: string) => (await readLimitedAsync(path)).toString();
+  const [cert, key] = await Promise.all([read(certFile), read(keyFile)]);
   if (!new X509Certificate(cert).checkPrivateKey(createPrivateKey(key)))
     throw new Error(`cannot sign: ${keyFile} is not the key of ${certFile}; replace both files`);
   return { cert, key };

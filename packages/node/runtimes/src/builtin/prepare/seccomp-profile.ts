@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs';
 import { errorMessage } from '@flotilla/base';
+import { readLimited } from '@flotilla/system';
 import { RuntimeError } from '../../runtime.js';
 import { seccompArchitectures } from '../oci/default-seccomp.js';
 import { kernelAtLeast } from '../oci/host.js';
@@ -30,7 +30,7 @@ interface Profile extends Seccomp {
  */
 export function readSeccompProfile(path: string, arch: string, capabilities: readonly string[]): Seccomp {
   try {
-    return parseSeccompProfile(readFileSync(path, 'utf8'), arch, capabilities);
+    return parseSeccompProfile(readLimited(path).toString(), arch, capabilities);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException; // The cast is safe: `code` is optional, and node:fs errors have it.
     const why = code === 'ENOENT' ? 'no such file or directory' : errorMessage(error);

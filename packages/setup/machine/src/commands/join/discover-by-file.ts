@@ -1,8 +1,8 @@
-import { readFileSync } from 'node:fs';
 import { isRecord } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { loadKubeconfig } from '@flotilla/client';
 import { ConfigError } from '@flotilla/process';
+import { readLimited } from '@flotilla/system';
 import { decodeYaml, parseConfig } from '@flotilla/yaml';
 import { type ClusterInfo, parseClusterInfo } from '../../config/tokens/cluster-info.js';
 
@@ -13,7 +13,7 @@ import { type ClusterInfo, parseClusterInfo } from '../../config/tokens/cluster-
 export async function discoverByFile(path: string): Promise<{ readonly info: ClusterInfo; readonly token: string | undefined }> {
   try {
     if (/^https?:\/\//.test(path)) throw new Error('URLs are not supported; download the file and name its path');
-    const kubeconfig = decodeYaml(readFileSync(path));
+    const kubeconfig = decodeYaml(readLimited(path));
 
     // A kubeconfig copied from the cluster-info ConfigMap has no context, so that case is parsed separately.
     const config = parseConfig(kubeconfig, { allowsDuplicates: true });

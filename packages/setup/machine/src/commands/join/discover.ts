@@ -3,7 +3,7 @@ import { errorMessage, sleep } from '@flotilla/base';
 import { connectorOf, dial } from '@flotilla/http/dial';
 import { pollMs } from '@flotilla/operations';
 import { ConfigError, systemClock, withProgress } from '@flotilla/process';
-import { connectTcp } from '@flotilla/system';
+import { connectTcp, FileTooLargeError, readLimitedAsync } from '@flotilla/system';
 import { Agent, request } from 'undici';
 import type { BootstrapToken } from '../../config/tokens/bootstrap-token.js';
 import { type ClusterInfo, pinnedCas, signatureBy, verifyClusterInfo } from '../../config/tokens/cluster-info.js';
@@ -132,8 +132,9 @@ async function readClusterInfo(endpoint: string, dispatcher: Agent): Promise<Clu
     const response = await request(url, { dispatcher });
     code = response.statusCode;
     date = String(response.headers['date']);
-    text = await response.body.text();
+    text = (await readLimitedAsync(`the response of ${endpoint}`, response.body)).toString();
   } catch (error) {
+    if (error instanceof FileTooLargeError) throw error;
     throw unreachable(endpoint, error);
   }
 

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { errorMessage } from '@flotilla/base';
 import {
@@ -11,6 +10,7 @@ import {
 } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { isStoreError } from '@flotilla/store-client';
+import { readLimited } from '@flotilla/system';
 import type { Operation } from '../../local/operation.js';
 import { isRunning } from '../../local/preconditions.js';
 import { addEncryptionKeys, readEncryptionKeys } from './install-keys.js';
@@ -84,7 +84,7 @@ export function importEncryptionKeys(state: StateDir, path: string): Operation<r
 
 function readInput(path: string): string {
   try {
-    return readFileSync(path, 'utf8');
+    return readLimited(path).toString();
   } catch (error) {
     throw new ConfigError(`cannot read the keys: ${errorMessage(error)}`);
   }

@@ -1,8 +1,8 @@
-import { readFileSync } from 'node:fs';
 import { defined, silentLogger } from '@flotilla/base';
 import { certificateNames, type StateDir, storeOf } from '@flotilla/cluster';
 import { systemClock, systemRandom } from '@flotilla/process';
 import { type KeyValueStore, openDetected } from '@flotilla/store-client';
+import { readLimited } from '@flotilla/system';
 
 /**
  * Calls `use` with a client of the cluster's store. Each connection reads the TLS files again, as a rotation changes them.
@@ -19,9 +19,9 @@ export async function withStoreClient<T>(
 
   const tls = () => {
     const files: { ca?: Buffer; cert?: Buffer; key?: Buffer } = {};
-    if (caFile !== undefined) files.ca = readFileSync(caFile);
-    if (certFile !== undefined) files.cert = readFileSync(certFile);
-    if (keyFile !== undefined) files.key = readFileSync(keyFile);
+    if (caFile !== undefined) files.ca = readLimited(caFile);
+    if (certFile !== undefined) files.cert = readLimited(certFile);
+    if (keyFile !== undefined) files.key = readLimited(keyFile);
     return files;
   };
 

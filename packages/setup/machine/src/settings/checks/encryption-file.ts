@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { isRecord } from '@flotilla/api';
 import { ConfigError } from '@flotilla/process';
+import { FileTooLargeError, readLimited } from '@flotilla/system';
 import { parseConfig } from '@flotilla/yaml';
 
 /** The `resources` of an EncryptionConfiguration. */
@@ -22,8 +22,9 @@ const identity: Provider = { identity: {} };
 export function readEncryptionRules(path: string, content?: string): EncryptionRules {
   let document: unknown;
   try {
-    document = parseConfig(content ?? readFileSync(path, 'utf8'));
+    document = parseConfig(content ?? readLimited(path).toString());
   } catch (error) {
+    if (error instanceof FileTooLargeError) throw error;
     const reason = error instanceof Error && 'code' in error ? error.code : 'it is not valid YAML';
     throw new ConfigError(`cannot read ${path} (${reason}); put an EncryptionConfiguration at that path on every control plane`);
   }
