@@ -45,7 +45,7 @@ export const diskTimeoutMs = 2_000;
 export const fullDisk = { bytes: 256 * 1024 * 1024, inodes: 1_000, fraction: 0.02 };
 /** The timeout of the API read that confirms a loss of quorum after every store member has failed its health probe. */
 export const quorumReadTimeoutMs = 3_000;
-/** How long a proxy's event, such as `NotEnforced`, counts. The proxy repeats it every ten minutes while it applies. */
+/** How long an event of a proxy or kubelet, such as `NotEnforced`, counts. The daemon repeats it every ten minutes while it applies. */
 export const notEnforcedSeconds = 900;
 /** The used part of a disk or of the store's quota from which there is a warning. Kubelets evict pods from 85 %. */
 export const warnAboveFraction = 0.8;

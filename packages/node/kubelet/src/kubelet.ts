@@ -173,6 +173,7 @@ export class Kubelet {
       monitor: this.#monitor,
       range: this.#range,
       workers: this.#workers,
+      recorder,
       node,
       seeNode: (seen) => this.#seeNode(seen),
     });

@@ -1,6 +1,7 @@
 import { isMirror, type Node, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
 import { compareText } from '@flotilla/base';
 import type { Informer, InformerFactory } from '@flotilla/client';
+import type { EventRecorder } from '@flotilla/controller-kit';
 import type { KubeletConfig } from './config.js';
 import type { KubeletDeps } from './kubelet-deps.js';
 import type { PodCidr } from './node/pod-cidr.js';
@@ -9,6 +10,7 @@ import { withApiSource } from './pod-model/critical.js';
 import { podUid } from './pod-model/pod-state.js';
 import { deletePod } from './pods/delete-pod.js';
 import type { PodWorkers } from './pods/pod-workers.js';
+import { OversizedFiles } from './static-pods/oversized-files.js';
 import { StaticPods } from './static-pods/static-pods.js';
 
 interface PodSourcesDeps extends KubeletDeps {
@@ -18,6 +20,7 @@ interface PodSourcesDeps extends KubeletDeps {
   readonly monitor: RuntimeMonitor;
   readonly range: PodCidr;
   readonly workers: PodWorkers;
+  readonly recorder: EventRecorder;
   node(): Persisted<Node> | undefined;
   /** Applies the Node's pod CIDR. */
   seeNode(node: Node): Promise<void>;
@@ -101,7 +104,12 @@ export class PodSources {
     this.#deps.range.recall().catch((error: unknown) => log.warn({ err: error }, 'failed to restore the saved pod CIDR'));
     // Lazy: most nodes have no static pods.
     const { ManifestDirectory } = await import('./static-pods/manifest-directory.js');
-    new ManifestDirectory({ path, nodeName, everyMs, clock, log }).follow((pods) => this.staticPods.set(pods), signal);
+    const directory = new ManifestDirectory({ path, nodeName, everyMs, clock, log });
+    const oversized = new OversizedFiles(this.#deps.recorder, clock);
+    directory.follow((pods) => {
+      this.staticPods.set(pods);
+      oversized.report(this.#deps.node(), directory.sizeProblem);
+    }, signal);
   }
 
   #makeStaticPods(): StaticPods {

@@ -48,6 +48,7 @@ export function analyseNode(view: View, node: Persisted<Node>): Analysis {
       ...diskFull(view, node),
       ...tunnelDown(view, node),
       ...networkOverlap(view, node),
+      ...oversizedStaticPod(view, node),
       ...failingUnstages(view, node),
       ...findings,
     ],
@@ -61,15 +62,33 @@ function tunnelDown(view: View, node: Persisted<Node>): readonly Finding[] {
   return problem === undefined ? [] : [finding(node, { reason: 'WireGuardDown', ...problem, evidence })];
 }
 
-/** A proxy repeats the event while the overlap lasts, and after a restart. */
-function networkOverlap(view: View, node: Persisted<Node>): readonly Finding[] {
+/** The event of a problem that still lasts. Its daemon repeats it, also after a restart, and ends it with `<reason>Resolved`. */
+function lastingEvent(view: View, node: Persisted<Node>, reason: string) {
   const events = eventsOf(view, node);
-  const overlap = events.find(({ reason }) => reason === 'NetworkOverlap');
-  if (overlap === undefined || secondsSince(view, eventTime(overlap)) > notEnforcedSeconds) return [];
+  const last = events.find((event) => event.reason === reason);
+  if (last === undefined || secondsSince(view, eventTime(last)) > notEnforcedSeconds) return undefined;
   const isResolved = events.some(
-    (event) => event.reason === 'NetworkOverlapResolved' && Date.parse(eventTime(event)) >= Date.parse(eventTime(overlap)),
+    (event) => event.reason === `${reason}Resolved` && Date.parse(eventTime(event)) >= Date.parse(eventTime(last)),
   );
-  if (isResolved) return [];
+  return isResolved ? undefined : last;
+}
+
+function oversizedStaticPod(view: View, node: Persisted<Node>): readonly Finding[] {
+  const event = lastingEvent(view, node, 'StaticPodTooLarge');
+  if (event === undefined) return [];
+  return [
+    finding(node, {
+      reason: 'StaticPodTooLarge',
+      cause: `The kubelet of node ${node.metadata.name} ignores a file among its static pods`,
+      evidence: [event.message],
+      fix: 'Move the file out of that directory. If it is a pod, put its large values in files, and mount them with hostPath.',
+    }),
+  ];
+}
+
+function networkOverlap(view: View, node: Persisted<Node>): readonly Finding[] {
+  const overlap = lastingEvent(view, node, 'NetworkOverlap');
+  if (overlap === undefined) return [];
   return [
     finding(node, {
       reason: 'NetworkOverlap',

@@ -1,7 +1,9 @@
-import { type FSWatcher, readdirSync, readFileSync, statSync, watch } from 'node:fs';
+import { hash } from 'node:crypto';
+import { type FSWatcher, readdirSync, statSync, watch } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type Pod, timeText } from '@flotilla/api';
-import { type Cancel, type Clock, errorMessage, type Logger } from '@flotilla/base';
+import { type Cancel, type Clock, errorMessage, hasCode, type Logger } from '@flotilla/base';
+import { FileTooLargeError, fileLimits, readLimited } from '@flotilla/system';
 import { decodeYaml } from '@flotilla/yaml';
 import { manifestSettleMs } from '../limits.js';
 import { podKey } from '../pod-model/pod-state.js';
@@ -18,7 +20,10 @@ export interface ManifestDirectoryOptions {
 }
 
 interface Known {
-  readonly text: string;
+  /** Identifies the content that was last parsed. Empty if the file could not be read. */
+  readonly digest: string;
+  /** The error, if the file was not read because of its size. */
+  readonly tooLarge?: string | undefined;
   /** The pod from the last valid version of the file. */
   readonly pod: Pod | undefined;
 }
@@ -37,6 +42,11 @@ export class ManifestDirectory {
 
   constructor(options: ManifestDirectoryOptions) {
     this.#options = options;
+  }
+
+  /** The error of the first file that was too large at the last read. */
+  get sizeProblem(): string | undefined {
+    return this.#known.values().find(({ tooLarge }) => tooLarge !== undefined)?.tooLarge;
   }
 
   /** Reads the current manifests. */
@@ -110,14 +120,18 @@ export class ManifestDirectory {
 
   #readFile(file: string): [string, Known][] {
     const before = this.#known.get(file);
-    let text = '';
+    let digest = '';
     try {
-      text = decodeYaml(readFileSync(file));
-      if (before?.text === text) return [[file, before]];
-      return [[file, { text, pod: this.#parse(file, text) }]];
+      const stats = statSync(file);
+      if (stats.isDirectory()) return [];
+      if (stats.isFIFO()) throw new Error('it is a named pipe, which would block the kubelet; replace it with a regular file');
+
+      const bytes = readLimited(file, fileLimits.staticPod);
+      digest = hash('sha256', bytes);
+      if (before?.digest === digest) return [[file, before]];
+      return [[file, { digest, pod: this.#parse(file, decodeYaml(bytes)) }]];
     } catch (error) {
-      const { code } = error as NodeJS.ErrnoException; // The cast is safe: `code` is optional, and node:fs errors have it.
-      if (code === 'ENOENT' || code === 'EISDIR') return [];
+      if (hasCode(error, 'ENOENT')) return [];
       const pod = before?.pod;
       const problem = errorMessage(error);
       if (this.#problems.get(file) !== problem)
@@ -126,7 +140,7 @@ export class ManifestDirectory {
           'could not process manifest file',
         );
       this.#problems.set(file, problem);
-      return [[file, { text, pod }]];
+      return [[file, { digest, pod, tooLarge: error instanceof FileTooLargeError ? problem : undefined }]];
     }
   }
 

@@ -8,6 +8,7 @@ import { kinds, type Pod } from '@flotilla/api';
 import { ManualClock, silentLogger } from '@flotilla/base';
 import { pidsWithEnvironment } from '@flotilla/runtimes/testing';
 import { until } from '@flotilla/testing';
+import { eventOf } from '../testing/node-objects.js';
 import { loseStore, type TestNode, testNode } from '../testing/test-node.js';
 import { StaticPods, type StaticPodsDeps } from './static-pods.js';
 
@@ -127,4 +128,13 @@ test('a mirror pod does not start its static pod before the node can run it', as
   assert.equal(updates, 0);
   becomeReady();
   await until(() => updates === 1);
+});
+
+test('a file that is too large for a static pod becomes an event of the Node', { timeout }, async (t) => {
+  const subject = await testNode(t);
+  put(subject, 'web.json', manifest(forever));
+  await started(subject);
+  put(subject, 'backup.tar', 'x'.repeat(4 * 2 ** 20));
+  const event = await eventOf(subject, 'StaticPodTooLarge');
+  assert.match(event.message ?? '', /backup\.tar is larger than 3 MiB/);
 });
