@@ -1,6 +1,4 @@
-import { mebibytesText } from '@flotilla/base';
-import { type FieldError, invalid, invalidWithoutValue } from '../errors/field-error.js';
-import { defaultBytes, defaultsBytesMax } from './apply-schema-defaults.js';
+import { type FieldError, invalid } from '../errors/field-error.js';
 import { hasUnknownFields } from './prune.js';
 import type { StructuralSchema } from './structural-schema.js';
 import { validateEmbedded } from './validate-embedded.js';
@@ -21,13 +19,6 @@ export function checkDefaults(path: string, schema: StructuralSchema, isMetadata
 }
 
 function checkDefault(field: string, schema: StructuralSchema, isMetadata: boolean): FieldError[] {
-  if (defaultBytes(schema) > defaultsBytesMax) {
-    const limit = mebibytesText(defaultsBytesMax);
-    return [
-      invalidWithoutValue(field, `must not exceed ${limit} with the defaults of its own fields and items; remove some of them`),
-    ];
-  }
-
   const value: unknown = schema.default;
   const pruned = !isMetadata && hasUnknownFields(value, schema) ? [invalid(field, value, 'must not have unknown fields')] : [];
   const errors = validateEmbedded(field, value, schema);

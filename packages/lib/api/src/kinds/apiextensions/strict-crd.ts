@@ -1,5 +1,7 @@
-import { type FieldError, forbidden, invalid } from '../../errors/field-error.js';
+import { mebibytesText } from '@flotilla/base';
+import { type FieldError, forbidden, invalid, invalidWithoutValue } from '../../errors/field-error.js';
 import type { CustomResourceDefinition } from '../../generated/types.js';
+import { defaultBytes, defaultsBytesMax } from '../../structural/apply-schema-defaults.js';
 import { nestedOf } from '../../structural/check-structural.js';
 import { additionalSchema, type StructuralSchema } from '../../structural/structural-schema.js';
 import { dns1035LabelProblems } from '../../validation/names.js';
@@ -35,6 +37,10 @@ function schemaErrors(path: string, schema: StructuralSchema | undefined, isNest
   if (schema.$schema) errors.push(forbidden(`${path}.$schema`, '$schema is not supported'));
   if (isNested && (schema.default ?? null) !== null)
     errors.push(forbidden(`${path}.default`, 'must be undefined to be structural'));
+  if (schema.default !== undefined && defaultBytes(schema) > defaultsBytesMax) {
+    const detail = `must not exceed ${mebibytesText(defaultsBytesMax)} with the defaults of its own fields and items; remove some of them`;
+    errors.push(invalidWithoutValue(`${path}.default`, detail));
+  }
   const hasType = Boolean(schema.type) || schema['x-kubernetes-int-or-string'] === true;
   if (!hasType && (schema['x-kubernetes-validations'] ?? []).length > 0) {
     errors.push(forbidden(`${path}.x-kubernetes-validations`, 'rules need a schema that has a type'));
