@@ -86,6 +86,15 @@ for (const [what, text, expected] of [
   });
 }
 
+for (const [what, text] of [
+  ['escaped quotes in an unclosed string', `{"${'\\"'.repeat(5e5)}`],
+  ['unclosed comments', `{${'/* '.repeat(5e5)}`],
+] as const) {
+  test(`a JSON file with many ${what} is rejected in a deployed directory`, async (t) => {
+    assert.match(await failure(t, 'flotilla deploy -f .', { 'a.json': text }), /error parsing .*a\.json/);
+  });
+}
+
 for (const [what, text, expected] of [
   ['double each other', `A=x\n${'A=$A$A\n'.repeat(40)}`, /\.env, line 23: the variables expand to more than 4 MiB/],
   ['nest deeply', `A=${'${B:-'.repeat(100_000)}${'}'.repeat(100_000)}`, /\.env, line 1: .* more than 20 levels/],

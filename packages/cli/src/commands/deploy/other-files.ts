@@ -5,8 +5,11 @@ import { decodeYaml, parseManifestDocuments } from '@flotilla/yaml';
 
 /** Matches the keys that suggest a manifest, also in another case, or with a stray character or without the space after the colon. */
 const manifestKey = /^\W*(?:kind|api[-_ ]?version|spec|stringData)\W*(?::|$)/i;
-/** Matches a JSON string, in its first group, or a comment, which files such as tsconfig.json may have. */
-const stringOrComment = /("(?:[^"\\\n]|\\.)*")|\/\/.*|\/\*[\s\S]*?\*\//g;
+/**
+ * Matches a JSON string, in its first group, or a comment, which files such as tsconfig.json may have. An unclosed string
+ * matches too, as does an unclosed comment in the second group, so that the search does not start again within them.
+ */
+const stringOrComment = /("[^"\\\n]*(?:\\.[^"\\\n]*)*"?)|\/\/.*|\/\*[\s\S]*?\*\/|(\/\*[\s\S]*)/g;
 
 /**
  * Recognizes what a project's directory has beside its manifests, such as package.json.
@@ -26,7 +29,7 @@ export function otherFileKind(path: string): string | undefined {
 function documentsOf(path: string): readonly unknown[] | undefined {
   try {
     const text = decodeYaml(readLimited(path, fileLimits.manifest));
-    const withoutComments = path.endsWith('.json') ? text.replace(stringOrComment, '$1') : text;
+    const withoutComments = path.endsWith('.json') ? text.replace(stringOrComment, '$1$2') : text;
     return parseManifestDocuments(withoutComments).map(({ value }) => value);
   } catch {
     // The file is then read as a manifest, which reports the error.
