@@ -1,12 +1,15 @@
 import { documentsMax, linesMax, nodesMax } from './limits.js';
 import { lineAt, YamlError } from './yaml-error.js';
 
-/** @throws YamlError */
+/** A text has too many lines, values or documents. Its syntax may be valid. */
+export class YamlTooLargeError extends YamlError {}
+
+/** @throws YamlTooLargeError */
 export function checkLines(text: string): void {
   if (text.length > linesMax && lineAt(text, text.length - 1) > linesMax) throw tooMany(linesMax, 'lines', text, text.length - 1);
 }
 
-/** Counts the parts of one text while it is parsed. Each method throws a YamlError beyond its limit. */
+/** Counts the parts of one text while it is parsed. Each method throws a YamlTooLargeError beyond its limit. */
 export class PartCounts {
   readonly #text: string;
   #nodes = 0;
@@ -26,5 +29,5 @@ export class PartCounts {
 }
 
 function tooMany(limit: number, what: string, text: string, offset: number): YamlError {
-  return new YamlError(`exceeded the limit of ${limit} ${what}; split it into several files`, text, offset);
+  return new YamlTooLargeError(`exceeded the limit of ${limit} ${what}; split it into several files`, text, offset);
 }

@@ -1,3 +1,4 @@
+export { YamlTooLargeError } from './check-counts.js';
 export { type ConfigOptions, parseConfig, parseConfigDocuments, parseTextDocuments } from './config.js';
 export { decodeYaml } from './decode-yaml.js';
 export { parseManifestDocuments } from './manifests.js';

@@ -1,7 +1,8 @@
+import { createReadStream, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { isRecord } from '@flotilla/api';
-import { fileLimits, readLimited } from '@flotilla/system';
-import { decodeYaml, parseManifestDocuments } from '@flotilla/yaml';
+import { FileTooLargeError, fileLimits, readLimited } from '@flotilla/system';
+import { decodeYaml, parseManifestDocuments, YamlTooLargeError } from '@flotilla/yaml';
 
 /** Matches the keys that suggest a manifest, also in another case, or with a stray character or without the space after the colon. */
 const manifestKey = /^\W*(?:kind|api[-_ ]?version|spec|stringData)\W*(?::|$)/i;
@@ -15,10 +16,11 @@ const stringOrComment = /("[^"\\\n]*(?:\\.[^"\\\n]*)*"?)|\/\/.*|\/\*[\s\S]*?\*\/
  * Recognizes what a project's directory has beside its manifests, such as package.json.
  * @returns what the file is, or undefined if it may be a manifest with a mistake
  */
-export function otherFileKind(path: string): string | undefined {
+export async function otherFileKind(path: string): Promise<string | undefined> {
   if (basename(path) === 'node_modules') return "holds a program's packages";
 
   const documents = documentsOf(path);
+  if (documents === 'too large') return (await mayHaveApiVersion(path)) ? undefined : 'has no apiVersion';
   if (documents === undefined || !documents.every(isOtherData)) return undefined;
   if (documents.length === 0) return 'has no content';
 
@@ -26,15 +28,32 @@ export function otherFileKind(path: string): string | undefined {
   return isCompose ? 'is a Docker Compose file' : 'has no apiVersion and no kind';
 }
 
-function documentsOf(path: string): readonly unknown[] | undefined {
+function documentsOf(path: string): readonly unknown[] | 'too large' | undefined {
   try {
     const text = decodeYaml(readLimited(path, fileLimits.manifest));
     const withoutComments = path.endsWith('.json') ? text.replace(stringOrComment, '$1$2') : text;
     return parseManifestDocuments(withoutComments).map(({ value }) => value);
-  } catch {
+  } catch (error) {
+    if (error instanceof FileTooLargeError || error instanceof YamlTooLargeError) return 'too large';
     // The file is then read as a manifest, which reports the error.
     return undefined;
   }
+}
+
+/** Searches a file of any size for the key, at any depth, in bounded memory. */
+async function mayHaveApiVersion(path: string): Promise<boolean> {
+  if (!statSync(path).isFile()) return true; // A device or pipe may never end.
+
+  const key = /\Wapi[-_ ]?version["']?\s*:/i;
+  const overlapCharacters = 32;
+  let overlap = ' ';
+  for await (const chunk of createReadStream(path, 'latin1')) {
+    // Without its null bytes, the key is the same in UTF-16.
+    const text = overlap + chunk.replace(/\0+/g, '');
+    if (key.test(text)) return true;
+    overlap = text.trimEnd().slice(-overlapCharacters) + (/\s/.test(text.slice(-1)) ? ' ' : '');
+  }
+  return false;
 }
 
 /** Plain text does not count, because it may be an encrypted manifest, or one without spaces after its colons. */

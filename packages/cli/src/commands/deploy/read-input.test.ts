@@ -131,6 +131,24 @@ for (const [mistake, text, error] of [
     assert.match(output, error);
   });
 
+for (const [limit, name, text] of [
+  ['values', 'map.json', () => `{"about":"apiVersion","coordinates":[${'[1,2],'.repeat(700_000)}[1,2]]}`],
+  ['lines', 'rows.yaml', () => `rows: []${'\n'.repeat(2_000_001)}`],
+  ['bytes', 'blob.json', () => `{"blob":"${'x'.repeat(64 * 2 ** 20)}"}`],
+] as const)
+  test(`a data file with too many ${limit} is skipped`, async (t) => {
+    const output = await readProject(t, { 'app.yaml': app, [name]: text() });
+    assert.equal(output, `Warning: skipping ${name}, which has no apiVersion\nConfigMap app`);
+  });
+
+for (const encoding of ['utf8', 'utf16le'] as const)
+  test(`a manifest in ${encoding} with too many lines is not skipped`, async (t) => {
+    // The key spans two chunks of the file.
+    const text = `\ufeff${'\n'.repeat(2 ** 21 - 8)}${app}`;
+    const output = await readProject(t, { 'app.yaml': app, 'other.yaml': Buffer.from(text, encoding) });
+    assert.match(output, /^Error: .*other.yaml.*limit of 2000000 lines/);
+  });
+
 test('an empty file, which a failed export leaves, is named', async (t) => {
   const output = await readProject(t, { 'app.yaml': app, 'db.yaml': '' });
   assert.equal(output, 'Warning: skipping db.yaml, which has no content\nConfigMap app');

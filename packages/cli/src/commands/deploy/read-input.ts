@@ -31,7 +31,7 @@ export async function readInput(flags: Flags): Promise<Omit<Input, 'namespace'>>
       continue;
     }
 
-    const other = isNamed(path) ? undefined : otherFileKind(path);
+    const other = isNamed(path) ? undefined : await otherFileKind(path);
     if (other === undefined) manifests.push(...readManifestFiles({ filename: [path] }, warnOrRefuse));
     else printWarning(`skipping ${path}, which ${other}`);
   }
