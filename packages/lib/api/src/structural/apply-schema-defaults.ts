@@ -56,7 +56,13 @@ const defaultSizes = new WeakMap<StructuralSchema, number>();
 /** The length of a schema's default as JSON, with the defaults within it. Beyond `defaultsBytesMax`, it is a lower bound. */
 export function defaultBytes(schema: StructuralSchema | undefined): number {
   if (schema === undefined) return 0;
-  return defaultSizes.getOrInsertComputed(schema, () => jsonText(schema.default).length + addedBytes(schema.default, schema));
+
+  let bytes = defaultSizes.get(schema);
+  if (bytes === undefined) {
+    bytes = jsonText(schema.default).length + addedBytes(schema.default, schema);
+    defaultSizes.set(schema, bytes);
+  }
+  return bytes;
 }
 
 /** Measures what `defaulting` would add, without copying anything. Stops counting beyond `defaultsBytesMax`. */
@@ -83,9 +89,13 @@ const namesWithDefault = new WeakMap<StructuralSchema, readonly string[]>();
 
 /** Cached, so that the items of a long list do not each visit all properties of their schema. */
 function defaultedNames(schema: StructuralSchema): readonly string[] {
-  return namesWithDefault.getOrInsertComputed(schema, ({ properties = {} }) =>
-    Object.keys(properties).filter((name) => hasDefault(properties[name])),
-  );
+  let names = namesWithDefault.get(schema);
+  if (names === undefined) {
+    const { properties = {} } = schema;
+    names = Object.keys(properties).filter((name) => hasDefault(properties[name]));
+    namesWithDefault.set(schema, names);
+  }
+  return names;
 }
 
 /** Removes the null members that the schema rejects and has no default for. Edits in place. */
