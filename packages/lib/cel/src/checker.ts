@@ -14,7 +14,7 @@ import type {
 import type { Environment } from './environment.js';
 import { expandBinding } from './macros.js';
 import { namedTypes, qualifiedName, Scope } from './scope.js';
-import { type Issue, noOffset } from './source.js';
+import type { Issue } from './source.js';
 import { isOptional, TypeRules } from './type-rules.js';
 import { TypeTooLargeError } from './type-size.js';
 import { type CelType, celTypes, isDyn, listOf, mapOf, optionalOf, typeOf, typeText } from './types.js';
@@ -47,15 +47,25 @@ export function check(
   try {
     resolved = checker.check(expression, new Scope(variables)).expression;
     // A type grows when its variables get their values.
-    for (const type of checker.types.values()) rules.types.checkSize(type);
+    for (const [part, type] of checker.types) locating(part, () => rules.types.checkSize(type));
   } catch (error) {
-    if (error instanceof TypeTooLargeError) return { issues: [{ offset: noOffset, message: error.message }] };
-    throw error;
+    if (!(error instanceof TypeTooLargeError)) throw error;
+    return { issues: [{ offset: error.offset ?? expression.offset, message: error.message }] };
   }
 
   if (rules.issues.length > 0) return { issues: [...rules.issues].sort((a, b) => a.offset - b.offset) };
   const partType = (part: Expression) => rules.types.resolve(checker.types.get(part) ?? celTypes.dyn, celTypes.dyn);
   return { checked: { expression: resolved, type: partType(resolved), typeOf: partType } };
+}
+
+/** Runs a step of the check, and gives its TypeTooLargeError the expression's position unless it has one. */
+function locating<T>(expression: Expression, step: () => T): T {
+  try {
+    return step();
+  } catch (error) {
+    if (error instanceof TypeTooLargeError) error.offset ??= expression.offset;
+    throw error;
+  }
 }
 
 /** The type checker. It reports all errors, with the same messages and positions as cel-go. */
@@ -71,10 +81,12 @@ class Checker {
   }
 
   check(expression: Expression, scope: Scope): Checked {
-    const checked = this.#checked(expression, scope);
-    this.#rules.types.checkSize(checked.type);
-    this.types.set(checked.expression, checked.type);
-    return checked;
+    return locating(expression, () => {
+      const checked = this.#checked(expression, scope);
+      this.#rules.types.checkSize(checked.type);
+      this.types.set(checked.expression, checked.type);
+      return checked;
+    });
   }
 
   #checked(expression: Expression, scope: Scope): Checked {

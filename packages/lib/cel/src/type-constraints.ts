@@ -1,4 +1,4 @@
-import { TypeTooLargeError, typePartsMax } from './type-size.js';
+import { TypeTooLargeError, typeStepsMax } from './type-size.js';
 import { componentsOf, haveSameConstructor, type Pair, pairsOf } from './type-structure.js';
 import { type CelType, isDyn, typeText } from './types.js';
 
@@ -53,9 +53,6 @@ const reductions: readonly Reduction[] = [
   sameConstructor,
 ];
 
-/** Small types can give variables huge values, when each value has the next variable twice. */
-const tasksMax = 10 * typePartsMax;
-
 /**
  * Returns the values that variables must take for all pairs to be compatible, or undefined if there are none.
  * @throws TypeTooLargeError
@@ -68,7 +65,8 @@ export function solve(pairs: readonly Pair[], known: ReadonlyMap<string, CelType
   const tasks: Task[] = pairs.map((pair) => ({ pair }));
   let done = 0;
   for (let task = tasks.shift(); task !== undefined; task = tasks.shift()) {
-    if (++done > tasksMax) throw new TypeTooLargeError();
+    // Small types can give variables huge values, when each value has the next variable twice.
+    if (++done > typeStepsMax) throw new TypeTooLargeError();
     if ('pair' in task) {
       const simpler = simplify(task.pair, values);
       if (simpler === undefined) return undefined;

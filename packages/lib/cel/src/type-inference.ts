@@ -1,5 +1,5 @@
 import { solve, widerOf } from './type-constraints.js';
-import { TypeTooLargeError, typePartsMax } from './type-size.js';
+import { TypeTooLargeError, typePartsMax, typeStepsMax } from './type-size.js';
 import { componentsOf, pairsOf, replaceVariables } from './type-structure.js';
 import type { CelType } from './types.js';
 
@@ -52,14 +52,17 @@ export class TypeInference {
 
   /**
    * Counts a part as often as it occurs, also within the values of variables, as `resolve` and `typeText` visit it.
+   * A variable that has a value is only a link to it, and no part.
    * @throws TypeTooLargeError
    */
   checkSize(type: CelType): void {
     const parts = [type]; // The loop also visits the parts that it adds.
+    let links = 0;
     for (const part of parts) {
       const value = part.kind === 'param' ? this.#values.get(part.name) : undefined;
+      if (value !== undefined) links++;
       parts.push(...(value === undefined ? componentsOf(part) : [value]));
-      if (parts.length > typePartsMax) throw new TypeTooLargeError();
+      if (parts.length - links > typePartsMax || links > typeStepsMax) throw new TypeTooLargeError();
     }
   }
 

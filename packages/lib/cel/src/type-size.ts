@@ -4,9 +4,14 @@
  */
 export const typePartsMax = 100;
 
+/** Bounds the steps through variables, which are no parts: each term of `[] + [] + …` adds some to a chain. */
+export const typeStepsMax: number = 20 * typePartsMax;
+
 /** Ends the type check, because every later step would meet the same type. */
 export class TypeTooLargeError extends Error {
   override readonly name = 'TypeTooLargeError';
+  /** The position of the innermost expression that was being checked. The checker sets it. */
+  offset: number | undefined;
 
   constructor() {
     super(`a type in the expression has more than ${typePartsMax} parts; nest fewer lists and maps, or wrap one in dyn()`);
