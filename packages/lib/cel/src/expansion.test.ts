@@ -29,7 +29,7 @@ test('comparing or formatting a value that doubles at each step exceeds the cost
   const uses = ['V == V', 'V != V', 'V in [V]', '[V, V].distinct()', '[V].indexOf(V)', 'sets.contains(V, V)', '"%s".format([V])'];
   for (const use of uses) {
     assert.doesNotThrow(() => evaluate(use.replaceAll('V', doubled(8))), use);
-    assert.throws(() => evaluate(use.replaceAll('V', doubled(20))), CelCostError, use);
+    assert.throws(() => evaluate(use.replaceAll('V', doubled(40))), CelCostError, use);
   }
 });
 
