@@ -128,7 +128,7 @@ const longList = { apiVersion: 'example.com/v1', kind: 'Step', metadata: { name:
 
 for (const [what, objects, expected] of [
   ['a rule whose types double', [withRule(`size([1]${'.map(x, {x: x})'.repeat(40)}) > 0`)], /more than 100 parts/],
-  ['a rule whose values double', [withRule(`${doubled} == ${doubled}`)], /running out of cost budget/],
+  ['a rule whose values double', [withRule(`${doubled} == ${doubled}`)], /call cost exceeds limit/],
   ['defaults that double', [crd(nestedDefaults(40))], /default: .*must not exceed 3 MiB/],
   [
     'a long list whose items have a large default',

@@ -29,15 +29,19 @@ export function withoutNulls(value: unknown): unknown {
   return Object.fromEntries(entries.map(([name, member]) => [name, withoutNulls(member)]));
 }
 
-/** Deep equality of JSON values, ignoring key order. */
-export function equalJson(a: unknown, b: unknown): boolean {
+/**
+ * Deep equality of JSON values, ignoring key order.
+ * @param onPair is called before each pair of values is compared, and may throw to bound the work
+ */
+export function equalJson(a: unknown, b: unknown, onPair?: (a: unknown, b: unknown) => void): boolean {
+  onPair?.(a, b);
   if (a === b) return true;
-  if (Array.isArray(a)) return Array.isArray(b) && a.length === b.length && a.every((item, i) => equalJson(item, b[i]));
+  if (Array.isArray(a)) return Array.isArray(b) && a.length === b.length && a.every((item, i) => equalJson(item, b[i], onPair));
   if (!isRecord(a) || !isRecord(b) || Array.isArray(b)) return false;
   let unmatched = 0;
   for (const key in a) {
     if (a[key] === undefined) continue;
-    if (!Object.hasOwn(b, key) || !equalJson(a[key], b[key])) return false;
+    if (!Object.hasOwn(b, key) || !equalJson(a[key], b[key], onPair)) return false;
     unmatched--;
   }
   for (const key in b) if (b[key] !== undefined) unmatched++;

@@ -19,12 +19,14 @@ import {
   isObject,
   type Value,
 } from './values.js';
+import { countComparison, countedKeys, countVisits, slowStepVisits } from './visits.js';
 
 /**
  * CEL's `==`. Numbers compare by value across numeric types. Other values of different types are
  * unequal, without an error.
  */
 export function equalValues(a: Value, b: Value): boolean {
+  countComparison(a, b);
   if (a === b) return true;
   const numeric = compareNumbers(a, b);
   if (numeric !== undefined) return numeric === 0;
@@ -47,19 +49,30 @@ function equalsMap(map: CelMap, value: Value): boolean {
 }
 
 function equalObjects(a: CelObject, b: CelObject): boolean {
-  if (a.fields === undefined && b.fields === undefined) return equalJson(a.identity, b.identity) || equalTypedFields(a, b);
+  if (a.fields === undefined && b.fields === undefined)
+    return equalJson(a.identity, b.identity, countJsonPair) || equalTypedFields(a, b);
   if (a.fields === undefined || b.fields === undefined) return false;
   return typeText(a.type) === typeText(b.type) && equalMaps(a.fields, b.fields);
+}
+
+function countJsonPair(a: unknown, b: unknown): void {
+  countComparison(a, b);
+  if (a === b || !isRecord(a) || !isRecord(b)) return;
+  countedKeys(a);
+  countedKeys(b);
 }
 
 /** Compares declared fields by type, so that `1h` equals `1h0m0s` and the order of a set is ignored. */
 function equalTypedFields(a: CelObject, b: CelObject): boolean {
   const { identity: left } = a;
   const { identity: right } = b;
-  if (!isRecord(left) || !isRecord(right) || Object.keys(left).length !== Object.keys(right).length) return false;
-  return Object.keys(left).every((property) => {
+  if (!isRecord(left) || !isRecord(right)) return false;
+
+  const properties = countedKeys(left);
+  if (properties.length !== countedKeys(right).length) return false;
+  return properties.every((property) => {
     if (!Object.hasOwn(right, property)) return false;
-    if (equalJson(left[property], right[property])) return true;
+    if (equalJson(left[property], right[property], countJsonPair)) return true;
     const field = escapedName(property);
     if (field === undefined) return false;
     const one = a.get(field);
@@ -92,6 +105,7 @@ function equalLists(a: CelList, b: CelList): boolean {
 }
 
 function equalMaps(a: CelMap, b: CelMap): boolean {
+  countVisits(slowStepVisits);
   if (a.size !== b.size) return false;
   for (const key of a.keys()) {
     const other = b.get(key);

@@ -7,7 +7,6 @@ import { childrenOf } from './depth.js';
 import { bind, evaluateBool, type Step } from './frame.js';
 import { JsonObject, objectAsMap } from './json-values.js';
 import { indexed, indexedOptionally, selectField } from './libraries/logic.js';
-import { deepFunctions, nestedCost } from './nested-cost.js';
 import { planObject, unsetFieldValue } from './object-literals.js';
 import { accepts, type Overload } from './overload.js';
 import { runtimeName } from './types.js';
@@ -142,10 +141,8 @@ function planIndex(operand: Step, index: Step, optional: boolean): Step {
 function planCall(expression: Call): Step {
   const { name, overloads = [] } = expression;
   const args = childrenOf(expression).map(plan);
-  const isDeep = deepFunctions.has(name);
   const call: Step = (frame) => {
     let values = args.map((arg) => arg(frame));
-    if (isDeep) for (const value of values) frame.meter.charge(nestedCost(value));
     let overload = overloads.find((candidate) => accepts(candidate, values));
     if (overload === undefined) {
       values = values.map(objectAsMap);

@@ -4,6 +4,7 @@ import { escapedName } from './schema-types.js';
 import { parseSchemaTimestamp } from './time.js';
 import { type CelType, celTypes, type ListType, listOf, type ObjectType } from './types.js';
 import { CelError, type CelList, type CelMap, type CelObject, CelUint, type Value } from './values.js';
+import { countedKeys } from './visits.js';
 
 const anyList = listOf(celTypes.dyn);
 
@@ -96,7 +97,7 @@ class JsonMap implements CelMap {
   }
 
   #names(): readonly string[] {
-    this.#keys ??= Object.keys(this.#members).filter((name) => this.#members[name] !== undefined);
+    this.#keys ??= countedKeys(this.#members).filter((name) => this.#members[name] !== undefined);
     return this.#keys;
   }
 }
@@ -126,7 +127,7 @@ export class JsonObject implements CelObject {
  */
 export function objectAsMap(value: Value): Value {
   if (!(value instanceof JsonObject)) return value;
-  const properties = () => Object.keys(value.identity).filter((name) => value.identity[name] !== undefined);
+  const properties = () => countedKeys(value.identity).filter((name) => value.identity[name] !== undefined);
   const map: CelMap = {
     celKind: 'map',
     get size() {

@@ -1,6 +1,7 @@
 import { escapedName } from './schema-types.js';
 import type { ListIdentity } from './types.js';
 import { CelDuration, CelTimestamp, CelUint, isMap, isObject, type Value } from './values.js';
+import { countText } from './visits.js';
 
 /**
  * Hash buckets for the elements of a set or map list. Equal elements share a bucket. Comparing or
@@ -19,6 +20,7 @@ export class ListBuckets<T> {
     const identity = this.#identity;
     const parts = identity.by === 'value' ? [element] : identity.keys.map((key) => keyValue(element, key));
     const hash = JSON.stringify(parts.map(scalarHash));
+    countText(hash);
     const bucket = this.#buckets.get(hash) ?? [];
     this.#buckets.set(hash, bucket);
     return bucket;

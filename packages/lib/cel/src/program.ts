@@ -14,6 +14,7 @@ import { CelCompileError } from './source.js';
 import { CelSyntaxError } from './syntax-error.js';
 import { type CelType, runtimeName, typeText } from './types.js';
 import type { Value } from './values.js';
+import { withVisitLimit } from './visits.js';
 
 /** A compiled expression. It has no side effects and can be evaluated any number of times. */
 export class Program {
@@ -49,15 +50,11 @@ export class Program {
 
   /**
    * @param onCost receives the actual cost, even if the evaluation throws
-   * @throws CelError if the evaluation fails, or CelCostError if it costs more than `limit`
+   * @throws CelError if the evaluation fails, or CelCostError if it costs more than `limit` or visits too many elements
    */
   evaluate(activation: Activation, onCost: (units: number) => void = () => {}, limit: number = perCallCostMax): Value {
     const meter = new CostMeter(limit);
-    try {
-      return this.#step({ activation, meter, locals: undefined });
-    } finally {
-      onCost(meter.spent);
-    }
+    return withVisitLimit(meter, onCost, () => this.#step({ activation, meter, locals: undefined }));
   }
 
   /**

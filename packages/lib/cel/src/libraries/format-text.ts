@@ -16,6 +16,7 @@ import {
   type Value,
   valueType,
 } from '../values.js';
+import { countText } from '../visits.js';
 import { doubleText, utf8Text } from './conversions.js';
 import { type Clause, clauseProblem, formatClauses } from './format-clauses.js';
 
@@ -113,6 +114,7 @@ export function plainText(argument: Value): string | undefined {
   let characters = 0;
   const elementText = (element: Value) => {
     const text = literalText(element);
+    countText(text);
     characters += text.length;
     checkCostLimit(traversalCost(characters));
     return text;

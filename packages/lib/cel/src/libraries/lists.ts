@@ -2,6 +2,7 @@ import { compareValues, equalValues } from '../equality.js';
 import { type CostFunction, type Overload, overload } from '../overload.js';
 import { checkedDuration } from '../time.js';
 import { CelDuration, CelError, type CelList, CelUint, isList, isMap, noSuchOverload, type Value } from '../values.js';
+import { countVisits, slowStepVisits } from '../visits.js';
 import { checkedInt, checkedUint } from './arithmetic.js';
 
 export const comparableTypes = ['int', 'uint', 'double', 'bool', 'duration', 'timestamp', 'string', 'bytes'] as const;
@@ -30,6 +31,7 @@ function stringCost(length: number): number {
 }
 
 function treeCost(value: Value): number {
+  countVisits(isList(value) || isMap(value) ? slowStepVisits : 1);
   if (typeof value === 'string' || value instanceof Uint8Array) return stringCost(value.length);
   if (isList(value)) return [...value].reduce<number>((total, item) => total + treeCost(item), 0);
   if (isMap(value))
