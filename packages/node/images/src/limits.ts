@@ -19,6 +19,9 @@ export const zstdWindowLogMax = 27;
  */
 export const layerMetadataBytesMax = 256 * 1024 * 1024;
 
+/** How many entries of a layer are handled in one turn of the event loop. Each takes up to 0.1 ms, and one read can hold 2,000. */
+export const entriesPerTurnMax = 32;
+
 /** Docker's layer limit. The lower directories must fit into the overlayfs mount options. */
 export const layersMax = 127;
 

@@ -1,7 +1,9 @@
 import { pipeline } from 'node:stream/promises';
+import { setImmediate } from 'node:timers/promises';
 import { errorMessage } from '@flotilla/base';
 import tar, { type Header } from 'tar-stream';
 import { ImageError } from '../image-error.js';
+import { entriesPerTurnMax } from '../limits.js';
 import { expandSparse } from './sparse-file.js';
 import { type TarEntry, tarPadding } from './tar-writer.js';
 
@@ -36,6 +38,7 @@ export async function* readTar(archive: AsyncIterable<Buffer>): AsyncIterable<Re
   let sourceError: unknown;
   let readBytes = 0;
   let neededBytes = 0;
+  let entries = 0;
 
   async function* padded(): AsyncIterable<Buffer> {
     try {
@@ -67,6 +70,7 @@ export async function* readTar(archive: AsyncIterable<Buffer>): AsyncIterable<Re
     neededBytes = header.byteOffset + (read.entry.type === '0' ? header.size : 0);
     yield read;
     source.resume();
+    if (++entries % entriesPerTurnMax === 0) await setImmediate();
   }
 
   await fed;

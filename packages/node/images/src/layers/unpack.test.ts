@@ -20,7 +20,7 @@ import { fileURLToPath } from 'node:url';
 import { privileged, requires, rootUser } from '@flotilla/testing';
 import { ImageError } from '../image-error.js';
 import { runInUserNamespace, subordinateIds } from '../testing/user-namespace.js';
-import { type TarEntry, writeTar } from './tar-writer.js';
+import { type TarEntry, tarHeaders, writeTar } from './tar-writer.js';
 import { unpackLayer } from './unpack.js';
 import { filePrivileges } from './user-namespace.js';
 
@@ -302,4 +302,20 @@ test('an archive may end right after its data, and nothing after its end marker 
     assert.deepEqual(readdirSync(folder), ['a']);
   }
   await assert.rejects(unpackLayer(inPieces(whole.subarray(0, end - 1)), newFolder(), filePrivileges()), /unexpected EOF/);
+});
+
+test('a layer of many entries lets the event loop turn between them', async () => {
+  let turns = 0;
+  const count = () => {
+    turns++;
+    next = setImmediate(count);
+  };
+  let next = setImmediate(count);
+  // Directories are written last, so no full pipe makes the reader wait.
+  async function* archive() {
+    for (let index = 0; index < 640; index++) yield tarHeaders({ name: `d${index}`, type: '5' }, 0);
+    clearImmediate(next);
+  }
+  await unpackLayer(archive(), newFolder(), filePrivileges());
+  assert.ok(turns >= 10, `${turns} turns`);
 });

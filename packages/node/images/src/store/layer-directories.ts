@@ -2,6 +2,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import { chmod, mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ignoreCodes } from '@flotilla/base';
+import { deleteTree } from './delete-tree.js';
 import { withLock, withLockIfFree } from './file-lock.js';
 import { readJson, writeJson } from './json-files.js';
 import { syncTree } from './sync-tree.js';
@@ -62,7 +63,7 @@ export class LayerDirectories {
       const { sizeBytes, implicitDirectories = [] } = await fill(folder);
       const place = join(this.dir, name);
       await rm(this.#record(name), { force: true });
-      await rm(place, { recursive: true, force: true });
+      await deleteTree(place);
       await rename(folder, place);
       // The record says that the layer is complete, so the files must reach the disk first.
       await syncTree(place);
@@ -94,7 +95,7 @@ export class LayerDirectories {
       });
     }
     return async () => {
-      for (const folder of taken) await rm(folder, { recursive: true, force: true });
+      for (const folder of taken) await deleteTree(folder);
     };
   }
 
@@ -110,12 +111,12 @@ export class LayerDirectories {
     for (const entry of await readdir(this.#work)) {
       const folder = join(this.#work, entry);
       if (entry.includes(deletedPart)) {
-        await rm(folder, { recursive: true, force: true });
+        await deleteTree(folder);
         continue;
       }
       // A directory whose lock is held is still in use.
       await withLockIfFree(join(this.#locks, entry), async () => {
-        await rm(folder, { recursive: true, force: true });
+        await deleteTree(folder);
         if (entry.startsWith(scratchPart)) await rm(join(this.#locks, entry), { force: true });
       });
     }
@@ -139,13 +140,13 @@ export class LayerDirectories {
   #withFolder<T>(name: string, signal: AbortSignal | undefined, work: (folder: string) => Promise<T>): Promise<T> {
     return withLock(join(this.#locks, name), signal, async () => {
       const folder = join(this.#work, name);
-      await rm(folder, { recursive: true, force: true });
+      await deleteTree(folder);
       await mkdir(folder);
       try {
         await chmod(folder, 0o755); // overrides the umask
         return await work(folder);
       } finally {
-        await rm(folder, { recursive: true, force: true });
+        await deleteTree(folder);
       }
     });
   }

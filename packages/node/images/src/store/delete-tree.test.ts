@@ -1,0 +1,27 @@
+// @test process=own
+
+import assert from 'node:assert/strict';
+import { createHook } from 'node:async_hooks';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { LayerDirectories } from './layer-directories.js';
+
+test("deleting a layer does not send its files through this process's thread pool", async (t) => {
+  const dir = mkdtempSync(join(tmpdir(), 'flotilla-delete-'));
+  t.after(() => rmSync(dir, { recursive: true }));
+  const layers = new LayerDirectories(dir);
+  await layers.open();
+  await layers.ensure('layer', async (folder) => {
+    for (let index = 0; index < 100; index++) writeFileSync(join(folder, String(index)), '');
+    return { sizeBytes: 0 };
+  });
+  const deleteFiles = await layers.detachLayers(['layer']);
+
+  let requests = 0;
+  const hook = createHook({ init: (_id, type) => void (requests += Number(type.startsWith('FSREQ'))) }).enable();
+  await deleteFiles().finally(() => hook.disable());
+  assert.deepEqual([readdirSync(layers.dir), readdirSync(join(dir, 'work'))], [[], []]);
+  assert.ok(requests < 10, `${requests} requests`);
+});
