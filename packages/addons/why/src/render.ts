@@ -1,3 +1,4 @@
+import { equalFindings } from './equal-findings.js';
 import type { Warning } from './finding.js';
 import { type Finding, refKey } from './finding.js';
 import type { NodePlacement } from './placement.js';
@@ -12,7 +13,7 @@ export function renderReport({ summary, findings, skipped, checkedNothing, place
   // The summary then says it all, and one refusal is enough to show who the user is.
   const reasons = checkedNothing === true ? skipped.slice(0, 1) : skipped;
   const lines = [
-    ...findings.flatMap((finding) => [...findingLines(finding), '']),
+    ...equalFindings(findings).flatMap(([first, ...same]) => (first === undefined ? [] : [...findingLines(first, same), ''])),
     summary,
     ...reasons.map((reason) => `Not checked: ${reason}`),
   ];
@@ -23,9 +24,11 @@ export function renderWarnings(warnings: readonly Warning[]): readonly string[] 
   return warnings.flatMap(({ cause, fix }) => ['', `Warning: ${cause}.`, `  Fix:   ${fix}`]).map(printable);
 }
 
-function findingLines({ cause, evidence, fix, chain, affected }: Finding): readonly string[] {
+/** @param same the findings that say the same of other objects */
+function findingLines({ cause, evidence, fix, chain, affected }: Finding, same: readonly Finding[]): readonly string[] {
   const inChain = chain.map(refKey);
   const others = affected.map(refKey).filter((key) => !inChain.includes(key));
+  const sameObjects = same.flatMap((other) => other.chain.map(refKey).find((key) => !inChain.includes(key)) ?? []);
   const labelled = (label: string, lines: readonly string[]) =>
     lines.map((line, index) => `  ${(index === 0 ? label : '').padEnd(10)}${line}`);
   return [
@@ -34,6 +37,7 @@ function findingLines({ cause, evidence, fix, chain, affected }: Finding): reado
     ...labelled('Also:', others.length === 0 ? [] : [listText(others)]),
     ...labelled('Evidence:', evidence),
     ...labelled('Fix:', [fix.text, ...(fix.command === undefined ? [] : [fix.command])]),
+    ...labelled('Same for:', sameObjects.length === 0 ? [] : [listText(sameObjects)]),
   ];
 }
 

@@ -1,0 +1,35 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { analyseCluster } from './analysers.js';
+import { attributeTo, type Finding, finding } from './finding.js';
+import { renderReport } from './render.js';
+import { make, viewOf } from './testing/objects.js';
+
+const rendered = (findings: readonly Finding[]) => renderReport({ summary: '', findings, skipped: [] }).join('\n');
+const headlines = (text: string) => text.match(/^\S.*/gm);
+const exits = (pod: string, code: number) =>
+  finding(make('Pod', pod), { reason: 'Crash', cause: `Container ${pod} of pod ${pod} exits with code ${code}`, fix: 'Fix it.' });
+
+test('many pods that fail in the same way are printed once, and counted', () => {
+  const pods = Array.from({ length: 50 }, (_, index) =>
+    make('Pod', `p${index}`, { spec: {}, status: { phase: 'Failed', reason: 'Evicted' } }),
+  );
+  const findings = analyseCluster(viewOf(pods), 'default');
+  assert.equal(findings.length, 50);
+
+  const text = rendered(findings);
+  assert.equal(headlines(text)?.length, 1, text);
+  assert.match(text, /^ {2}Same for: Pod default\/p1, .*Pod default\/p8 and 41 more$/m);
+});
+
+test('findings that differ in more than the name of their pod stay apart, in their order', () => {
+  assert.deepEqual(headlines(rendered([exits('a', 1), exits('b', 2), exits('c', 1)])), [
+    'Container a of pod a exits with code 1',
+    'Container b of pod b exits with code 2',
+  ]);
+});
+
+test('of two equal findings behind one Service, both pods are named', () => {
+  const text = rendered(attributeTo(make('Service', 'web'), [exits('a', 1), exits('b', 1)]));
+  assert.match(text, /Service default\/web → Pod default\/a\n.*Same for: Pod default\/b$/ms);
+});
