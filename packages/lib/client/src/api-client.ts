@@ -23,6 +23,8 @@ export interface ApiClientOptions {
   readonly moreHeaders?: ((method: string) => Readonly<Record<string, string>>) | undefined;
   /** A transport to use instead of network connections, for an API server in the same process. */
   readonly wire?: Wire | undefined;
+  /** A command's `--timeout`. A request that gets no response for this long, from any server, fails with SilentApiError. */
+  readonly commandTimeoutMs?: number | undefined;
   /** Saves the caches of this client's informers, which start from them if the API is unreachable. */
   readonly checkpoints?: CheckpointOptions | undefined;
 }

@@ -37,7 +37,7 @@ export {
   type WriteOptions,
 } from './resource-client.js';
 export { joinKey, keyOf, resourcePath, splitKey } from './resource-type.js';
-export { ConnectionError, isTransientError } from './transport/connection-error.js';
+export { ConnectionError, isTransientError, SilentApiError } from './transport/connection-error.js';
 export { dialOptionsOf } from './transport/dial-options.js';
 export type { Query, RawRequest, RawResponse } from './transport/raw-request.js';
 export { requestUpgrade } from './transport/request-upgrade.js';

@@ -5,6 +5,11 @@
 export const connectTimeoutMs = 5_000;
 /** The timeout for a response's first byte. Kubernetes' API server times requests out at 60 s. */
 export const responseTimeoutMs = 65_000;
+/**
+ * How long a request may wait however short a command's `--timeout` is, which is mostly meant for the wait that follows. It lets
+ * a request fail over from a server whose handshake hangs.
+ */
+export const commandResponseMsMin = connectTimeoutMs + 2_000;
 /** The idle timeout of a connection. It exceeds the 10 s interval of Lease and status updates. */
 export const keepAliveMs = 90_000;
 /**

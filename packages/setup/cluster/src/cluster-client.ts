@@ -9,8 +9,11 @@ import { hasAdminKubeconfig, type SavedCluster, StateDir } from './state-dir.js'
 import { apiUrl } from './topology/cluster.js';
 import { adminKubeconfigName } from './topology/credential-names.js';
 
-/** Opens a client for the cluster that the options `stateDir`, `kubeconfig` and `context` select. */
-export async function openCluster(options: Readonly<Record<string, unknown>>): Promise<ApiClient> {
+/**
+ * Opens a client for the cluster that the options `stateDir`, `kubeconfig` and `context` select.
+ * @param commandTimeoutMs the command's `--timeout`, if it has one
+ */
+export async function openCluster(options: Readonly<Record<string, unknown>>, commandTimeoutMs?: number): Promise<ApiClient> {
   const state = new StateDir(String(options['stateDir']));
   const saved = options['kubeconfig'] === undefined ? loadIfOurs(state) : undefined;
   const path = resolve(String(options['kubeconfig'] ?? defaultKubeconfig(state, saved)));
@@ -31,6 +34,7 @@ export async function openCluster(options: Readonly<Record<string, unknown>>): P
     random: systemRandom,
     log: silentLogger,
     userAgent: `flotilla/${flotillaVersion}`,
+    commandTimeoutMs,
   });
 }
 

@@ -1,11 +1,13 @@
 import { hasReason, ignoreNotFound, type Persisted, type ResourceNames, StatusError } from '@flotilla/api';
 import { inBatches, retry } from '@flotilla/base';
-import { type ApiClient, ConnectionError } from '@flotilla/client';
+import { type ApiClient, ConnectionError, SilentApiError } from '@flotilla/client';
 import { type Named, nameIn } from './objects.js';
 import type { Redactor } from './redact.js';
 
 /** How long the API may be away. A restart takes seconds, and the election of a leader on a busy machine some more. */
 const outageMsMax = 120_000;
+/** A shorter `--timeout` shortens that, but not below this. */
+const outageMsMin = 5_000;
 const retryDelayMs = 500;
 
 /** An object that exists in the cluster. */
@@ -65,11 +67,16 @@ export function isOutage(error: unknown): boolean {
 }
 
 /** Repeats idempotent work, so that it outlasts a restart of the API. */
-export function outlasting<T>({ client, signal }: Pick<Session, 'client' | 'signal'>, work: () => Promise<T>): Promise<T> {
+export function outlasting<T>(
+  { client, signal, timeoutMs }: Pick<Session, 'client' | 'signal' | 'timeoutMs'>,
+  work: () => Promise<T>,
+): Promise<T> {
+  const limitMs = Math.min(Math.max(timeoutMs, outageMsMin), outageMsMax);
   let firstFailureMs: number | undefined;
   const delayAfter = (error: unknown) => {
+    if (error instanceof SilentApiError) return undefined;
     firstFailureMs ??= client.clock.monotonicMs();
-    return isOutage(error) && client.clock.monotonicMs() - firstFailureMs < outageMsMax ? retryDelayMs : undefined;
+    return isOutage(error) && client.clock.monotonicMs() - firstFailureMs < limitMs ? retryDelayMs : undefined;
   };
   return retry(work, delayAfter, client.clock, signal);
 }

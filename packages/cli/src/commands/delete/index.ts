@@ -39,12 +39,12 @@ export const deleteCommand = defineCommand<Flags>({
       .option('--yes', "in a terminal, do not ask before --filename erases a claim's data")
       .option('--no-wait', 'do not wait until the objects are gone');
     integerFlag(command, 'grace-period', "seconds that a pod has to stop (default: the pod's own)", undefined, { min: -1 });
-    durationFlag(command, 'timeout', 'how long to wait; 0s is without limit', '0s');
+    durationFlag(command, 'timeout', 'how long to wait for the objects, or for a silent API; 0s is without limit', '0s');
     addDryRunFlag(command);
   },
   async run(args, flags) {
     const options = deleteOptions(flags);
-    const client = await openCluster(flags);
+    const client = await openCluster(flags, flags.timeout > 0 ? flags.timeout : undefined);
     try {
       const failures = new Failures();
       const selections = await selectObjects(client, args, flags, failures);

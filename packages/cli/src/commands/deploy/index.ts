@@ -43,7 +43,7 @@ export const deploy = defineCommand<Flags>({
       // Not --env-file, which Node.js takes for its own flag wherever it is on the command line.
       .option('--secret <name=file>', 'release a .env file as the Secret of that name; repeatable', repeated)
       .option('--dry-run', 'print the plan, and change nothing')
-      .option('--timeout <duration>', 'how long to wait for each Job, and for workloads', '5m')
+      .option('--timeout <duration>', 'how long to wait for each Job, for workloads, and for a silent API', '5m')
       .option('--prune', 'remove the objects that have left the files')
       .option('--no-prune', 'keep them, outside the application')
       .option('--new-workloads', "accept files that have none of the application's workloads")
@@ -81,7 +81,7 @@ export const deploy = defineCommand<Flags>({
     const timeoutMs = parseTimeout(flags.timeout);
     const work = await workOf(flags);
 
-    const client = await openCluster(flags);
+    const client = await openCluster(flags, timeoutMs);
     try {
       const hasSucceeded = await interruptible((signal) =>
         work({

@@ -12,7 +12,7 @@ import { until, type WaitContext } from './wait.js';
 export async function bringUp(context: WaitContext, cluster: Cluster, progress: Progress): Promise<ApiClient> {
   const count = cluster.controlPlanes.length;
   progress.step(await storeReady(context, cluster));
-  const client = await openCluster({ stateDir: context.state.root });
+  const client = await openCluster({ stateDir: context.state.root }, context.timeoutMs);
   await until('the API', context, () => checkReady(client));
   progress.step(`${plural(count, 'API server')} behind ${adminUrl(cluster)}`);
   for (const component of ['controller-manager', 'scheduler']) {

@@ -1,4 +1,5 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { ConnectionError } from '@flotilla/client';
 import { applyAddons, flagOf, isMachine, openCluster, refuseMissingDisks, type SavedCluster, StateDir } from '@flotilla/cluster';
 import { secureCluster, stopCluster } from '@flotilla/machine';
 import { ConfigError, systemClock } from '@flotilla/process';
@@ -59,7 +60,7 @@ export const up = defineCommand<SelectionFlags & UpFlags>({
         : await confirmRunning(options, state, running, progress, given.selection);
 
     if (saved === undefined) return interruptedExitCode;
-    await printSummary(state, saved);
+    await printSummary(state, saved, options);
     return 0;
   },
 });
@@ -173,7 +174,7 @@ async function stopForResize(
   const count = options.loopbackCluster.nodes.length;
   const leaving = nodesToRemove(running, count);
   if (leaving.length > 0) {
-    const client = await openCluster({ stateDir: state.root });
+    const client = await openCluster({ stateDir: state.root }, options.timeoutMs);
     await drain(waitContext(options, state, signal), client, leaving).finally(() => client.close());
     progress.step(`${leaving.join(', ')} drained`);
   }
@@ -183,7 +184,7 @@ async function stopForResize(
 }
 
 function waitContext({ timeoutMs }: UpOptions, state: StateDir, signal: AbortSignal): WaitContext {
-  return { state, control: new ControlClient(state), deadline: startupDeadline(timeoutMs), signal };
+  return { state, control: new ControlClient(state), deadline: startupDeadline(timeoutMs), signal, timeoutMs };
 }
 
 /** Waits for the cluster's components and completes its setup once the supervisor has started. Each step is idempotent. */
@@ -224,11 +225,15 @@ async function finishSetup(
   writeFileSync(state.upFinished, '');
 }
 
-async function printSummary(state: StateDir, { cluster, specs }: SavedCluster): Promise<void> {
-  const client = await openCluster({ stateDir: state.root });
+async function printSummary(state: StateDir, { cluster, specs }: SavedCluster, { timeoutMs }: UpOptions): Promise<void> {
+  const client = await openCluster({ stateDir: state.root }, timeoutMs);
   // The summary is also printed for a running cluster whose API is down.
-  const [link, hasExample] = await Promise.all([signInLink(client, specs), servesExample(client).catch(() => false)]).finally(
-    () => client.close(),
+  const withoutApi = (error: unknown) => {
+    if (error instanceof ConnectionError) console.error(`Warning: ${error.message}`);
+    return false;
+  };
+  const [link, hasExample] = await Promise.all([signInLink(client, specs), servesExample(client).catch(withoutApi)]).finally(() =>
+    client.close(),
   );
 
   const registry = flagOf(

@@ -26,6 +26,8 @@ export interface WaitContext {
   readonly control: ControlClient;
   readonly deadline: ProgressDeadline;
   readonly signal: AbortSignal;
+  /** The value of `--timeout`. */
+  readonly timeoutMs?: number | undefined;
   /** Returns additional startup milestones, besides process states. Each new one extends the deadline. */
   readonly observe?: () => Promise<readonly string[]>;
 }

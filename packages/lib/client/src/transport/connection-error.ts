@@ -25,6 +25,14 @@ export class ConnectionError extends Error {
   }
 }
 
+/** The API has kept a request waiting for as long as the user's `--timeout` allows, so it is not repeated. */
+export class SilentApiError extends ConnectionError {
+  constructor(server: string, waitedMs: number) {
+    const problem = `the API did not respond within ${Math.round(waitedMs / 1_000)}s`;
+    super(server, true, `${problem}; run "flotilla why" on a control plane, or pass a longer --timeout`);
+  }
+}
+
 /** Whether an idempotent request may succeed when repeated: the server was unreachable, busy or failing. */
 export function isTransientError(error: unknown): boolean {
   return error instanceof ConnectionError || (error instanceof StatusError && (error.code === 429 || error.code >= 500));

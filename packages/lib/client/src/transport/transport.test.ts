@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
+import { createServer as createHttpServer } from 'node:http';
 import { type AddressInfo, createServer } from 'node:net';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { ManualClock, seededRandom, silentLogger } from '@flotilla/base';
+import { SilentApiError } from './connection-error.js';
 import { Transport } from './transport.js';
 
 test('an abort rejects a request during its TLS handshake', async (t) => {
@@ -21,4 +23,35 @@ test('an abort rejects a request during its TLS handshake', async (t) => {
   });
   stop.abort(new Error('deadline exceeded'));
   await assert.rejects(Promise.race([response, setImmediate()]), /deadline exceeded/);
+});
+
+test("a command's timeout ends the wait for a response, but not a body that has begun", async (t) => {
+  const server = createHttpServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const connection = { servers: [`http://127.0.0.1:${(server.address() as AddressInfo).port}`] };
+  const clock = new ManualClock();
+  const transport = new Transport({ connection, clock, random: seededRandom(1), log: silentLogger, commandTimeoutMs: 20_000 });
+  t.after(async () => {
+    server.close().closeAllConnections();
+    await transport.close();
+  });
+
+  const slow = transport.request({ method: 'POST', path: '/slow' });
+  const [, response] = await once(server, 'request');
+  clock.advance(19_000);
+  response.write('be');
+  const { body } = await slow;
+
+  const frozen = transport.request({ method: 'GET', path: '/version' });
+  await once(server, 'request');
+  clock.advance(20_000);
+  await assert.rejects(
+    frozen,
+    (error) => error instanceof SilentApiError && /\d: the API did not respond within 20s;/.test(error.message),
+  );
+  const discovery = transport.request({ method: 'GET', path: '/apis', signal: AbortSignal.timeout(1) });
+  await assert.rejects(discovery, /\d: the API did not respond to GET \/apis$/);
+
+  response.end('gun');
+  assert.equal(await body.text(), 'begun');
 });

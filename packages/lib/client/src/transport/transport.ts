@@ -8,6 +8,7 @@ import { Agent, requestWith, unlessAborted, type Wire } from '@flotilla/http';
 import { connectorOf, type DialOptions, dial, type ExecCredential, ExecPlugin, nodeAgent } from '@flotilla/http/dial';
 import { type ConnectionConfig, loadKubeconfig, type RequestHeaders, sameConnection } from '../kubeconfig.js';
 import {
+  commandResponseMsMin,
   connectionsMax,
   keepAliveMs,
   kubeconfigAgeMsMax,
@@ -15,7 +16,7 @@ import {
   responseTimeoutMs,
   retryAfterAttemptsMax,
 } from '../limits.js';
-import { ConnectionError, mayHaveBeenSent } from './connection-error.js';
+import { ConnectionError, mayHaveBeenSent, SilentApiError } from './connection-error.js';
 import { dialOptionsOf } from './dial-options.js';
 import type { Query, RawRequest, RawResponse } from './raw-request.js';
 import { Reachability } from './reachability.js';
@@ -43,6 +44,7 @@ export interface TransportOptions {
   /** Returns additional headers when a request is sent. */
   readonly moreHeaders?: ((method: string) => Readonly<Record<string, string>>) | undefined;
   readonly wire?: Wire | undefined;
+  readonly commandTimeoutMs?: number | undefined;
 }
 
 /**
@@ -211,7 +213,7 @@ export class Transport {
     await this.refresh(request.signal);
     for (let refusals = 1; ; refusals++) {
       const credential = this.#credential;
-      const response = await this.#anyServer(request);
+      const response = await this.#withinCommandTimeout(request);
       if (response.code === 401) this.unauthorized(credential);
       const delayMs = retryDelayMs(request, response);
       if (delayMs === undefined || refusals >= retryAfterAttemptsMax) return response;
@@ -234,6 +236,28 @@ export class Transport {
     this.#plugin?.close();
     this.#watches.destroy();
     await Promise.all([this.#agent.destroy(), this.#streams.destroy()]);
+  }
+
+  async #withinCommandTimeout(request: RawRequest): Promise<RawResponse> {
+    const { clock, commandTimeoutMs } = this.#options;
+    if (commandTimeoutMs === undefined) return this.#anyServer(request);
+
+    const limitMs = Math.max(commandTimeoutMs, commandResponseMsMin);
+    const silent = new AbortController();
+    const cancel = clock.after(limitMs, () => silent.abort(new SilentApiError(this.server, limitMs)));
+    // The caller's signal must still end the body, for which this limit does not hold.
+    const signal = request.signal === undefined ? silent.signal : AbortSignal.any([request.signal, silent.signal]);
+    try {
+      return await this.#anyServer({ ...request, signal });
+    } catch (error) {
+      // A request's own, shorter limit does not say what was silent.
+      const isOwnLimit = error instanceof Error && error.name === 'TimeoutError';
+      throw isOwnLimit
+        ? new ConnectionError(this.server, true, `the API did not respond to ${request.method} ${request.path}`)
+        : error;
+    } finally {
+      cancel();
+    }
   }
 
   async #anyServer(request: RawRequest): Promise<RawResponse> {

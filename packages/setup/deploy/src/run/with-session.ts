@@ -48,7 +48,7 @@ export async function withSession<T>(
     }
 
     const lockCreated = async (namespace: string) => {
-      if (missing.includes(namespace)) await outlasting({ client, signal }, () => locks.acquire(namespace));
+      if (missing.includes(namespace)) await outlasting({ client, signal, timeoutMs }, () => locks.acquire(namespace));
     };
     const apiHost = urlHost(new URL(client.transport.server));
     return await work({ client, apiHost, signal, home, timeoutMs, redactor, print, command, unlocked, lockCreated });
