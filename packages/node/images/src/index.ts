@@ -13,12 +13,14 @@ export {
   type CollectionPolicy,
   type Disk,
   diskPressurePolicy,
+  type ImageSelection,
   planCollection,
 } from './garbage-collection/plan-collection.js';
 export { describeLoaded, type ImageConfig, type StoredImage } from './image.js';
 export { ImageError, type ImageErrorCode } from './image-error.js';
 export type { LayerProgress } from './layer-progress.js';
 export { decompress } from './layers/decompress.js';
+export { unpackedSize } from './layers/unpack.js';
 export { documentBytesMax } from './limits.js';
 export type { NewImage, NewLayer } from './new-image.js';
 export { blobImageArchive, imageArchive } from './own/image-archive.js';
@@ -27,6 +29,7 @@ export { type LocalFile, type LocalImage, packLocalImage } from './own/pack-loca
 export { parseReference, type Reference } from './reference.js';
 export { serveConnect } from './registry/serve-connect.js';
 export { type RegistryHostSettings, type RegistrySettings, readRegistryHosts } from './registry/settings.js';
+export { type DiskUse, inSteps, type RequireRoom } from './room.js';
 export type { RemovedImage } from './store/image-index.js';
 export { ImageStore, type ImageStoreOptions, type PullOptions } from './store/image-store.js';
 export { LoadRecords } from './store/load-records.js';

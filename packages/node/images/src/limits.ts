@@ -72,6 +72,12 @@ export const transferSilenceMsMax = 60_000;
 export const blobBytesMax = 64 * 2 ** 30;
 export const blobDiskReserveBytes = 256 * 2 ** 20;
 
+/** How much a load writes between two checks of the disk. */
+export const roomStep = { bytes: 2 * 2 ** 20, files: 250 } as const;
+
+/** What a file takes on disk besides its content, at most: one block. */
+export const entryDiskUse = { bytes: 4_096, files: 1 } as const;
+
 /** The buffer size for blobs. Node.js' default of 64 KiB takes a thread switch too often for a large layer. */
 export const blobReadBytes = 2 ** 20;
 

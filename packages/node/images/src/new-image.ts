@@ -1,3 +1,5 @@
+import type { RequireRoom } from './room.js';
+
 /** An image to be added to the store. */
 export interface NewImage {
   /**
@@ -25,5 +27,6 @@ export interface NewLayer {
   fill(
     folder: string,
     signal: AbortSignal,
+    requireRoom?: RequireRoom,
   ): Promise<{ readonly sizeBytes: number; readonly implicitDirectories?: readonly string[] }>;
 }

@@ -139,7 +139,7 @@ export class Kubelet {
       volumeUsage: this.#storage.volumeUsage,
       onChange,
     });
-    this.#loadedImages = openLoadedImages(config.imageDir, deps, {
+    this.#loadedImages = openLoadedImages(config, deps, {
       onLoaded: () => this.#wakePods(),
       onCollected: (name) =>
         warnOfNode(

@@ -229,6 +229,11 @@ export const imageCatalogLimits = {
   syncMs: 300_000,
   /** A spare copy of an image must leave this share of the disk free: image garbage collection's default low threshold. */
   freeShareMin: 0.2,
+  /**
+   * A load stops short of an eviction threshold by this share of the margin that a backup leaves: about 100 MiB, or 0.5 % of a
+   * small disk. It is small because a pod may be waiting for the image.
+   */
+  marginShare: 0.1,
 } as const;
 
 /** How many other nodes are tried for a loaded image, and how slow one may be before the next is tried. */

@@ -1,5 +1,5 @@
 import type { Duplex, Readable, Writable } from 'node:stream';
-import type { BlobImage } from '@flotilla/images';
+import type { BlobImage, ImageSelection, RequireRoom } from '@flotilla/images';
 import type { ContainerDevices } from './container-devices.js';
 
 /**
@@ -101,14 +101,16 @@ export interface ContainerRuntime {
    * @param name for an image that the archive does not name
    * @returns a report for the user
    */
-  readonly loadImages?: ((archive: AsyncIterable<Buffer>, name: string | undefined) => Promise<string>) | undefined;
+  readonly loadImages?:
+    | ((archive: AsyncIterable<Buffer>, name: string | undefined, requireRoom: RequireRoom) => Promise<string>)
+    | undefined;
   /** Adds an image under qualified names. Undefined if the runtime cannot. */
-  readonly addImage?: ((image: BlobImage, names: readonly string[]) => Promise<void>) | undefined;
+  readonly addImage?: ((image: BlobImage, names: readonly string[], requireRoom: RequireRoom) => Promise<void>) | undefined;
   listImages(): Promise<readonly Image[]>;
   /** Removes an image from the node. Idempotent. */
   removeImage(image: ImageSpec): Promise<void>;
-  /** Deletes all images that no container uses, except recently pulled ones. */
-  removeUnusedImages(): Promise<void>;
+  /** Deletes the selected images that no container uses; by default all, except recently pulled ones. */
+  removeUnusedImages(selection?: ImageSelection): Promise<void>;
   /** Calls the listener with the reason and message of each warning from image garbage collection. */
   onCollectionWarning?(listener: (reason: string, message: string) => void): void;
   /** A directory on the image file system; undefined if the runtime has no images. */

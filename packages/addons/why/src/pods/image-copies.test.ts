@@ -28,6 +28,16 @@ test('a loaded image that no node provides is to be loaded again', () => {
   assert.match(problem('ErrImagePull', event).fix.text, /load or push it again/);
 });
 
+test('a node without room for a loaded image is named, instead of the pull that fails next', () => {
+  const message = 'Failed to get the loaded image "app:1": no room for the image: the node evicts pods when less than 600 MiB';
+  const event = make('Event', 'e', { type: 'Warning', reason: 'LoadedImageUnavailable', message, involvedObject: { uid: 'p' } });
+  for (const reason of ['ErrImagePull', 'ErrImageNeverPull']) {
+    const { cause, fix } = problem(reason, event);
+    assert.equal(cause, 'Node a has no room on its disk for the loaded image "app:1"');
+    assert.equal(fix.command, 'flotilla image prune --all');
+  }
+});
+
 test("an Ingress's summary has its URL, and its address unless the name leads there", () => {
   const summaryAt = (ip: string) => {
     const status = { loadBalancer: { ingress: [{ ip, ports: [{ port: 30_081 }, { port: 30_082 }] }] } };

@@ -11,10 +11,16 @@ export interface ImageCopies {
   readonly similar?: string;
 }
 
+/** The kubelet's message, if it has failed to get this image of the cluster. */
+export function loadFailure(view: View, pod: Persisted<Pod>, image: string): string | undefined {
+  const message = lastWarning(view, pod, /^LoadedImageUnavailable$/)?.message;
+  return message?.includes(`"${image}"`) ? message : undefined;
+}
+
 export function imageCopies(view: View, pod: Persisted<Pod>, image: string): ImageCopies {
   const wanted = qualifiedImageName(image);
-  const unavailable = lastWarning(view, pod, /^LoadedImageUnavailable$/)?.message;
-  if (unavailable?.includes(`"${image}"`))
+  const unavailable = loadFailure(view, pod, image);
+  if (unavailable !== undefined)
     return { evidence: [unavailable], fix: 'Start a node that has the image, or load or push it again.' };
 
   const copies = (view.list(resourceTypes.nodes) ?? []).flatMap(({ metadata, status }) =>

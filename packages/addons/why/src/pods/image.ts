@@ -3,11 +3,13 @@ import { type Finding, finding } from '../finding.js';
 import { flag, kubectl, kubectlOn } from '../text.js';
 import { eventsOf, type View } from '../view.js';
 import { workloadCommand, workloadOf, workloadScope } from '../workloads.js';
-import { imageCopies } from './image-copies.js';
+import { imageCopies, loadFailure } from './image-copies.js';
 
 export const imageReasons: readonly string[] = ['ErrImagePull', 'ImagePullBackOff', 'ErrImageNeverPull', 'InvalidImageName'];
 
 const rateLimit = /toomanyrequests|too many requests|status(?: code)?:? 429\b/i;
+
+const noRoom = /no room for the image|disk is almost full|no space left on device/i;
 
 const loadAdvice = 'If you built the image yourself, run "docker save IMAGE | flotilla image load -".';
 
@@ -36,6 +38,17 @@ export function imageProblem(
     const fix = 'Use the form registry/name:tag, with the name in lower case.';
     return finding(pod, { ...common, evidence, reason, cause: `"${image}" is not a valid image name`, fix, command: setImage });
   }
+
+  const failure = loadFailure(view, pod, image);
+  if (failure !== undefined && noRoom.test(failure))
+    return finding(pod, {
+      ...common,
+      reason: 'NoRoomForImage',
+      cause: `Node ${pod.spec.nodeName} has no room on its disk for the loaded image "${image}"`,
+      evidence: [...common.evidence, failure],
+      fix: 'Free space on the node, or enlarge its disk; it keeps trying. This command removes the loaded images that nothing uses:',
+      command: 'flotilla image prune --all',
+    });
 
   const copies = imageCopies(view, pod, image);
   const { similar } = copies;

@@ -127,7 +127,7 @@ export function isPartOfImage(part: LoadedImage, index: LoadedImage): boolean {
   return isInside && imageRepository(part.name) === imageRepository(index.name);
 }
 
-export function isTaggedImage({ name }: LoadedImage): boolean {
+export function isTaggedImage({ name }: Pick<LoadedImage, 'name'>): boolean {
   return !name.includes('@');
 }
 

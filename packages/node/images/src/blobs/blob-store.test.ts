@@ -49,3 +49,14 @@ test('a blob that no image has is deleted once it is old enough', async (t) => {
   await blobs.keepOnly(new Set([digestOf('a')]), 0);
   assert.deepEqual({ a: await blobs.sizeOf(digestOf('a')), b: await blobs.sizeOf(digestOf('b')) }, { a: 1, b: undefined });
 });
+
+test('an upload stops before the chunk for which there is no room', async (t) => {
+  const { dir } = open(t);
+  const id = randomUUID();
+  const chunk = Buffer.alloc(2 ** 20);
+  const blobs: BlobStore = new BlobStore(dir, new ManualClock(), async ({ bytes }) => {
+    if ((await blobs.uploadSize(id)) + bytes > 5 * chunk.length) throw new Error('no room');
+  });
+  await assert.rejects(blobs.append(id, 0, Readable.from(Array(8).fill(chunk))), /no room/);
+  assert.ok((await blobs.uploadSize(id)) <= 5 * chunk.length);
+});

@@ -6,6 +6,7 @@ import { type Clock, ignoreCodes } from '@flotilla/base';
 import { digestOfStream, wrongDigest } from '../digest.js';
 import { ImageError } from '../image-error.js';
 import { blobBytesMax, blobDiskReserveBytes, blobReadBytes, orphanAgeMsMin } from '../limits.js';
+import { inSteps, type RequireRoom, unlimitedRoom } from '../room.js';
 
 /**
  * The manifests, configurations and layers of loaded images, as they arrived. An unpacked layer cannot be turned back
@@ -15,13 +16,15 @@ export class BlobStore {
   readonly #blobs: string;
   readonly #uploads: string;
   readonly #clock: Clock;
+  readonly #requireRoom: RequireRoom;
   /** The uploads that a request is writing or verifying. */
   readonly #busy = new Set<string>();
 
-  constructor(imageDir: string, clock: Clock) {
+  constructor(imageDir: string, clock: Clock, requireRoom = unlimitedRoom) {
     this.#blobs = join(imageDir, 'blobs');
     this.#uploads = join(imageDir, 'uploads');
     this.#clock = clock;
+    this.#requireRoom = requireRoom;
   }
 
   async sizeOf(digest: string): Promise<number | undefined> {
@@ -40,8 +43,11 @@ export class BlobStore {
     yield* createReadStream(this.#blobPath(digest), { ...range, highWaterMark: blobReadBytes });
   }
 
-  /** @throws ImageError as soon as the content exceeds `size`, or if it has another digest */
+  /** @throws ImageError as soon as the content exceeds `size`, if it has another digest, or if there is no room for it */
   async add(digest: string, size: number, content: AsyncIterable<Buffer>): Promise<void> {
+    await mkdir(this.#uploads, { recursive: true, mode: 0o755 });
+    await this.#requireRoom({ bytes: size, files: 1 });
+
     const id = randomUUID();
     try {
       await this.append(id, 0, content, size);
@@ -64,6 +70,7 @@ export class BlobStore {
       if ((await this.disk()).availableBytes < blobDiskReserveBytes)
         throw new ImageError('ResourceExhausted', 'the disk is almost full; free space, as with "flotilla image prune --all"');
       if (offset > 0) await this.uploadSize(id);
+      const takeRoom = inSteps(this.#requireRoom);
       const file = await open(path, 'a', 0o600);
       try {
         let { size } = await file.stat();
@@ -71,6 +78,7 @@ export class BlobStore {
         for await (const chunk of content) {
           size += chunk.length;
           if (size > bytesMax) throw new ImageError('InvalidArgument', `rejecting the blob: larger than ${bytesMax} bytes`);
+          await takeRoom({ bytes: chunk.length, files: 0 });
           await file.appendFile(chunk);
         }
       } finally {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { planCollection } from './plan-collection.js';
+import { diskPressurePolicy, planCollection } from './plan-collection.js';
 
 const policy = {
   imageGCHighThresholdPercent: 85,
@@ -56,4 +56,11 @@ test('a high threshold of 100 disables collection, even on a full disk', () => {
   };
   const unused = [{ id: 'a', sizeBytes: 1, addedMs: 0, lastUsedMs: 0 }];
   assert.deepEqual(planCollection(unused, { capacityBytes: 100, availableBytes: 0 }, off, 1).remove, []);
+});
+
+test('of a selection, new images are deleted only on request, and other images never', () => {
+  const disk = { capacityBytes: 1_000, availableBytes: 800 };
+  const removed = (includesRecent: boolean) =>
+    planCollection(images, disk, diskPressurePolicy(policy, { ids: new Set(['recent', 'new']), includesRecent }), nowMs).remove;
+  assert.deepEqual([removed(false), removed(true)], [['recent'], ['new', 'recent']]);
 });

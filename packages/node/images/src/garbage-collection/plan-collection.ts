@@ -8,11 +8,22 @@ export interface CollectionPolicy {
   readonly imageMinimumGCAgeMs: number;
   /** Images unused for longer are deleted regardless of disk usage. 0 disables this. */
   readonly imageMaximumGCAgeMs: number;
+  /** If set, only images with these IDs are deleted. */
+  readonly only?: ReadonlySet<string>;
 }
 
-/** The policy for disk pressure: deletes all unused images that have reached the minimum age. */
-export function diskPressurePolicy(policy: CollectionPolicy): CollectionPolicy {
-  return { ...policy, imageGCHighThresholdPercent: 0, imageGCLowThresholdPercent: 0 };
+/** Some images, to be deleted unless a container uses them. */
+export interface ImageSelection {
+  readonly ids: ReadonlySet<string>;
+  /** Whether those below the minimum age are deleted too. */
+  readonly includesRecent: boolean;
+}
+
+/** The policy for disk pressure: deletes the selected unused images, by default all that have reached the minimum age. */
+export function diskPressurePolicy(policy: CollectionPolicy, selection?: ImageSelection): CollectionPolicy {
+  const all = { ...policy, imageGCHighThresholdPercent: 0, imageGCLowThresholdPercent: 0 };
+  if (selection === undefined) return all;
+  return { ...all, only: selection.ids, ...(selection.includesRecent && { imageMinimumGCAgeMs: 0 }) };
 }
 
 export interface CollectionCandidate {
@@ -48,7 +59,8 @@ export function planCollection(
   hasExpired = (expiryMs: number) => expiryMs < nowMs,
 ): CollectionPlan {
   const { imageGCHighThresholdPercent: high, imageGCLowThresholdPercent: low, imageMinimumGCAgeMs, imageMaximumGCAgeMs } = policy;
-  const oldestFirst = [...unused].sort((a, b) => a.lastUsedMs - b.lastUsedMs || a.addedMs - b.addedMs);
+  const selected = unused.filter(({ id }) => policy.only?.has(id) ?? true);
+  const oldestFirst = selected.sort((a, b) => a.lastUsedMs - b.lastUsedMs || a.addedMs - b.addedMs);
   const isTooOld = (image: CollectionCandidate) =>
     imageMaximumGCAgeMs > 0 && hasExpired(Math.max(image.lastUsedMs, image.addedMs) + imageMaximumGCAgeMs);
   const remove = oldestFirst.filter(isTooOld);

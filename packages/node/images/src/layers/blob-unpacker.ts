@@ -23,7 +23,7 @@ export class BlobUnpacker {
   layer(diffId: string, open: (signal: AbortSignal) => AsyncIterable<Buffer>): NewLayer {
     return {
       diffId,
-      fill: async (folder, signal) => {
+      fill: async (folder, signal, requireRoom) => {
         this.#warnAboutOwnership();
         try {
           const unpacked = await unpackLayer(
@@ -31,6 +31,7 @@ export class BlobUnpacker {
             folder,
             this.#rights,
             signal,
+            requireRoom,
           );
           this.#log.debug(
             { diffId, sizeBytes: unpacked.sizeBytes, deviceNodesLeftOut: unpacked.deviceNodesLeftOut },

@@ -1,4 +1,6 @@
 import { ImageError } from '../image-error.js';
+import { entryDiskUse } from '../limits.js';
+import { type DiskUse, inSteps, type RequireRoom, unlimitedRoom } from '../room.js';
 import { LayerTree } from './layer-tree.js';
 import { readTar } from './read-tar.js';
 import { runTar } from './run-tar.js';
@@ -23,8 +25,10 @@ export async function unpackLayer(
   folder: string,
   rights: FilePrivileges,
   signal?: AbortSignal,
+  requireRoom = unlimitedRoom,
 ): Promise<UnpackedLayer> {
   const tree = new LayerTree();
+  const takeRoom = inSteps(requireRoom);
   const counts = { sizeBytes: 0, deviceNodesLeftOut: 0 };
   async function* rewritten(): AsyncIterable<Buffer> {
     for await (const { entry, sizeBytes, content } of readTar(archive)) {
@@ -34,24 +38,42 @@ export async function unpackLayer(
       }
       const placed = tree.add(entry);
       if (placed === undefined) continue;
+      await takeRoom(entryDiskUse);
       yield tarHeaders(placed, sizeBytes);
-      if (sizeBytes > 0) yield* exactly(sizeBytes, content);
+      if (sizeBytes > 0) yield* exactly(sizeBytes, content, takeRoom);
       counts.sizeBytes += sizeBytes;
     }
     const opaque = { 'user.overlay.opaque': 'y', ...(rights.privileged && { 'trusted.overlay.opaque': 'y' }) };
-    for (const entry of tree.finish(opaque)) yield tarHeaders(entry, 0);
+    for (const entry of tree.finish(opaque)) {
+      await takeRoom(entryDiskUse);
+      yield tarHeaders(entry, 0);
+    }
     yield tarEnd;
   }
   await runTar(rewritten(), folder, rights, signal);
   return { ...counts, implicitDirectories: tree.implicitDirectories() };
 }
 
+/**
+ * What a layer will take on disk, for a runtime that unpacks it itself.
+ * @param archive the layer's tar file, decompressed
+ */
+export async function unpackedSize(archive: AsyncIterable<Buffer>): Promise<DiskUse> {
+  const total = { bytes: 0, files: 0 };
+  for await (const { sizeBytes } of readTar(archive)) {
+    total.bytes += sizeBytes + entryDiskUse.bytes;
+    total.files += entryDiskUse.files;
+  }
+  return total;
+}
+
 /** Enforces the declared size. Otherwise GNU tar would parse file content as a header. */
-async function* exactly(sizeBytes: number, content: AsyncIterable<Buffer>): AsyncIterable<Buffer> {
+async function* exactly(sizeBytes: number, content: AsyncIterable<Buffer>, takeRoom: RequireRoom): AsyncIterable<Buffer> {
   let left = sizeBytes;
   for await (const chunk of content) {
     left -= chunk.length;
     if (left < 0) break;
+    await takeRoom({ bytes: chunk.length, files: 0 });
     yield chunk;
   }
   if (left !== 0) throw new ImageError('DataLoss', 'archive/tar: unexpected EOF');

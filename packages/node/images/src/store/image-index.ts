@@ -8,6 +8,7 @@ import { ImageError } from '../image-error.js';
 import { orphanAgeMsMin, parallelLayersMax } from '../limits.js';
 import { parseConfiguration } from '../manifest.js';
 import type { NewImage, NewLayer } from '../new-image.js';
+import type { RequireRoom } from '../room.js';
 import { withLock } from './file-lock.js';
 import { ImageRecords } from './image-records.js';
 import { inParallel } from './in-parallel.js';
@@ -62,14 +63,14 @@ export class ImageIndex {
   }
 
   /** See `ImageStore.add`. */
-  async add(image: NewImage, signal?: AbortSignal): Promise<StoredImage> {
+  async add(image: NewImage, signal?: AbortSignal, requireRoom?: RequireRoom): Promise<StoredImage> {
     const { config } = parseConfiguration(image.configuration);
     const all = image.layers.map(({ diffId }) => layerName(diffId));
     // overlayfs rejects a duplicate lower directory. Keep the upper of two equal layers: it adds
     // and deletes everything that the lower one does.
     const own = all.filter((name, i) => all.lastIndexOf(name) === i);
     for (;;) {
-      await this.#unpack(image.layers, signal);
+      await this.#unpack(image.layers, signal, requireRoom);
       const top = await inheritedDirectories(this.layers, own);
       if (top !== undefined) await this.#unpack([top], signal);
       const layers = top === undefined ? own : [...own, layerName(top.diffId)];
@@ -92,9 +93,9 @@ export class ImageIndex {
     }
   }
 
-  #unpack(layers: readonly NewLayer[], signal: AbortSignal | undefined): Promise<void> {
+  #unpack(layers: readonly NewLayer[], signal: AbortSignal | undefined, requireRoom?: RequireRoom): Promise<void> {
     return inParallel(layers, parallelLayersMax, signal, ({ diffId, fill }, stop) =>
-      this.layers.ensure(layerName(diffId), (folder) => fill(folder, stop), stop),
+      this.layers.ensure(layerName(diffId), (folder) => fill(folder, stop, requireRoom), stop),
     );
   }
 

@@ -14,6 +14,7 @@ import { unpackLayer } from '../layers/unpack.js';
 import type { NewImage } from '../new-image.js';
 import { parseReference, type Reference } from '../reference.js';
 import type { RegistrySettings } from '../registry/settings.js';
+import type { RequireRoom } from '../room.js';
 import { ImageIndex, type RemovedImage } from './image-index.js';
 
 export interface ImageStoreOptions {
@@ -31,6 +32,13 @@ export interface PullOptions {
   readonly signal?: AbortSignal;
   /** Called as each missing layer downloads. */
   readonly onProgress?: ((layer: LayerProgress) => void) | undefined;
+}
+
+interface LoadOptions {
+  /** For images that the archive does not name. */
+  readonly name?: string | undefined;
+  readonly signal?: AbortSignal;
+  readonly requireRoom?: RequireRoom;
 }
 
 /** The images of one machine, in a directory that processes may use concurrently; see this package's README. */
@@ -103,19 +111,16 @@ export class ImageStore {
    * Imports images from an OCI layout directory, or from an optionally compressed archive written by `docker
    * save`, `podman save` or `skopeo`.
    * @param source a path, or the content of an archive
-   * @param options `name` is given to images that the archive does not name
    * @throws ImageError if the source is damaged or contains no images
    */
-  async load(
-    source: string | AsyncIterable<Buffer>,
-    options: { readonly name?: string; readonly signal?: AbortSignal } = {},
-  ): Promise<readonly StoredImage[]> {
-    const { name, signal } = options;
+  async load(source: string | AsyncIterable<Buffer>, options: LoadOptions = {}): Promise<readonly StoredImage[]> {
+    const { name, signal, requireRoom } = options;
     const names = name === undefined ? [] : [parseReference(name).name];
     const addAll = async (folder: string) => {
       const added: StoredImage[] = [];
       for (const image of await readImages(folder, this.#unpacker)) {
-        added.push(await this.#index.add({ ...image, ...(image.names.length === 0 && { names }), isLoaded: true }, signal));
+        const named = { ...image, ...(image.names.length === 0 && { names }), isLoaded: true };
+        added.push(await this.#index.add(named, signal, requireRoom));
       }
       // Delete the pull records, so that any pod may use a manually loaded image without credentials.
       for (const { id } of added) await this.#index.pulls.forget(id);
@@ -127,7 +132,7 @@ export class ImageStore {
       await this.#index.layers.sweep();
       return await this.#index.layers.withScratch(signal, async (folder) => {
         const archive = isPath ? createReadStream(source) : source;
-        await unpackLayer(decompress(archive), folder, { owners: false, privileged: false }, signal);
+        await unpackLayer(decompress(archive), folder, { owners: false, privileged: false }, signal, requireRoom);
         return addAll(folder);
       });
     } catch (error) {
@@ -142,10 +147,14 @@ export class ImageStore {
   }
 
   /** Like `add`, for an image that was loaded into the cluster. */
-  async addLoaded({ configuration, layers }: BlobImage, names: readonly string[]): Promise<StoredImage> {
+  async addLoaded(
+    { configuration, layers }: BlobImage,
+    names: readonly string[],
+    requireRoom: RequireRoom,
+  ): Promise<StoredImage> {
     await this.#index.layers.sweep();
     const unpacked = layers.map(({ diffId, open }) => this.#unpacker.layer(diffId, open));
-    return this.#index.add({ names, configuration, layers: unpacked });
+    return this.#index.add({ names, configuration, layers: unpacked }, undefined, requireRoom);
   }
 
   /**

@@ -19,8 +19,8 @@ async function measure(directory: string, thresholds: readonly Threshold[], marg
 }
 
 /** What a directory's disk can spare, without bringing the node near an eviction. */
-export async function roomOn(directory: string, thresholds: readonly Threshold[]): Promise<DiskRoom> {
-  return { device: (await stat(directory)).dev, ...(await measure(directory, thresholds, 1)) };
+export async function roomOn(directory: string, thresholds: readonly Threshold[], marginShare = 1): Promise<DiskRoom> {
+  return { device: (await stat(directory)).dev, ...(await measure(directory, thresholds, marginShare)) };
 }
 
 /**

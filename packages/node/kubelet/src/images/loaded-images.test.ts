@@ -9,7 +9,16 @@ import { type TestContext, test } from 'node:test';
 import { type ImageCatalog, type LoadedImage, type Pod, parseImageCatalog, withLoadedImages } from '@flotilla/api';
 import { silentLogger as log, seededRandom } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
-import { type BlobImage, BlobStore, digestOf, LoadRecords, PullRecords } from '@flotilla/images';
+import {
+  type BlobImage,
+  BlobStore,
+  digestOf,
+  ImageError,
+  type ImageSelection,
+  LoadRecords,
+  PullRecords,
+  type RequireRoom,
+} from '@flotilla/images';
 import { systemClock as clock } from '@flotilla/process';
 import { TestAuthority } from '@flotilla/process/testing';
 import type { Image, ImageSpec } from '@flotilla/runtimes';
@@ -42,10 +51,16 @@ async function startPeer(t: TestContext, alter = (text: string) => text): Promis
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
+function refuseUnless(hasRoom: boolean): void {
+  if (!hasRoom) throw new ImageError('ResourceExhausted', 'no room for the image');
+}
+
 async function startNode(t: TestContext, peers?: readonly string[]) {
   const dir = mkdtempSync(join(tmpdir(), 'flotilla-loaded-'));
   t.after(() => rmSync(dir, { recursive: true }));
   const ids = new Map<string, string>();
+  const running = new Set<string>();
+  const disk = { hasRoomForBlobs: true, hasRoomForImages: true };
   const imageOf = (id: string): Image => ({
     id,
     ref: id,
@@ -60,13 +75,17 @@ async function startNode(t: TestContext, peers?: readonly string[]) {
     async removeImage({ image }: ImageSpec) {
       for (const one of imageOf(ids.get(image) ?? image).names) ids.delete(one);
     },
-    async addImage({ id }: BlobImage, names: readonly string[]) {
+    async removeUnusedImages(selection?: ImageSelection) {
+      for (const [one, id] of ids) if (selection?.ids.has(id) !== false && !running.has(id)) ids.delete(one);
+    },
+    async addImage({ id }: BlobImage, names: readonly string[], requireRoom: RequireRoom) {
+      await requireRoom({ bytes: 1, files: 1 });
       for (const one of names) ids.set(one, id);
     },
   };
   const cluster = { catalog: { images: [], unused: [], peers: peers ?? [await startPeer(t)] } as ImageCatalog };
   const blobClock = { ...clock };
-  const blobs = new BlobStore(dir, blobClock);
+  const blobs = new BlobStore(dir, blobClock, async () => refuseUnless(disk.hasRoomForBlobs));
   const client = { transport: { connection: { ca: ca.pair.cert } } } as ApiClient; // Only the connection is read.
   const pulls = new PullRecords(dir);
   const loaded = new LoadedImages({
@@ -74,6 +93,7 @@ async function startNode(t: TestContext, peers?: readonly string[]) {
     blobs,
     pulls,
     records: new LoadRecords(dir),
+    requireRoom: async () => refuseUnless(disk.hasRoomForImages),
     fetchBlobs: peerBlobs(client, blobs, seededRandom(1), new AbortController().signal),
     readCatalog: async () => cluster.catalog,
     onLoaded() {},
@@ -98,7 +118,12 @@ async function startNode(t: TestContext, peers?: readonly string[]) {
     });
     return puller.ensure({ metadata: { uid: 'u' }, spec: {} } as Pod, { spec: { image: name, command: [] }, policy });
   };
-  return { ids, cluster, blobs, blobClock, loaded, add, startPod };
+  const load = async (image: LoadedImage) => {
+    add(image);
+    await loaded.load([image.name]);
+  };
+  const present = () => new Set(ids.values());
+  return { ids, running, disk, pulls, load, present, cluster, blobs, blobClock, loaded, add, startPod };
 }
 
 test('a pod starts with a loaded image that only another node has', async (t) => {
@@ -184,4 +209,61 @@ test('blobs are deleted when the catalog drops their image, but not while the ca
   node.cluster.catalog = { ...catalog, images: [] };
   await node.loaded.sync();
   assert.equal(await node.blobs.sizeOf(image.id), undefined);
+});
+
+test('a node without room takes no image, neither from another node nor from its own blobs', async (t) => {
+  const node = await startNode(t);
+  Object.assign(node.disk, { hasRoomForBlobs: false, hasRoomForImages: false });
+  await assert.rejects(node.load(build('1')), /^ImageError: no room for the image$/);
+  assert.equal(await node.blobs.sizeOf(build('1').id), undefined);
+
+  node.disk.hasRoomForBlobs = true;
+  await assert.rejects(node.loaded.provide(name), /no room for the image/);
+  assert.equal(node.ids.size, 0);
+});
+
+test('an image that has left the catalog is deleted with the next load, or once no container uses it', async (t) => {
+  const node = await startNode(t);
+  const [first, second, third, fourth] = [build('1'), build('2'), build('3'), build('4')];
+  for (const image of [first, second, third]) await node.load(image);
+  node.running.add(second.id);
+  node.cluster.catalog = { ...node.cluster.catalog, images: [third] };
+  await node.load(fourth);
+  assert.deepEqual(node.present(), new Set([second.id, third.id, fourth.id]));
+
+  node.running.clear();
+  await node.loaded.sync();
+  assert.deepEqual(node.present(), new Set([third.id, fourth.id]));
+});
+
+test('no image is deleted while the catalog is missing', async (t) => {
+  const node = await startNode(t);
+  await node.load(build('1'));
+  node.cluster.catalog = parseImageCatalog(undefined);
+  await node.loaded.sync();
+  await node.loaded.free(async () => false);
+  assert.deepEqual(node.present(), new Set([build('1').id]));
+});
+
+test("a name that has left the catalog does not take this machine's own images with it", async (t) => {
+  const node = await startNode(t);
+  await node.load(build('1'));
+  node.ids.set(name, 'loaded later').set('localhost/own:1', build('1').id);
+  node.cluster.catalog = { ...node.cluster.catalog, images: [] };
+  await node.loaded.sync();
+  assert.deepEqual(node.present(), new Set(['loaded later', build('1').id]));
+});
+
+test('making room deletes pulled images, then unused loaded ones, and never those that the cluster needs', async (t) => {
+  const node = await startNode(t);
+  const [recorded, unused] = [build('1'), build('2')];
+  for (const image of [recorded, unused]) await node.load(image);
+  node.cluster.catalog = { ...node.cluster.catalog, unused: [name] };
+  node.ids.set('localhost/own:1', 'own').set('docker.io/library/nginx:1', 'pulled');
+  await node.pulls.grant('pulled', []);
+
+  await node.loaded.free(async () => !node.present().has('pulled'));
+  assert.deepEqual(node.present(), new Set([recorded.id, unused.id, 'own']));
+  await node.loaded.free(async () => false);
+  assert.deepEqual(node.present(), new Set([recorded.id, 'own']));
 });

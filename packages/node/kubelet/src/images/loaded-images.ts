@@ -1,17 +1,20 @@
 import { digestNameOf, findLoadedImage, hasReason, type ImageCatalog, type LoadedImage, qualifiedImageName } from '@flotilla/api';
 import { type Clock, errorMessage, type Logger, sleepUnlessAborted } from '@flotilla/base';
 import type { ImageRemoval, RemovedImages } from '@flotilla/client';
-import { type BlobStore, type LoadRecords, openBlobImage, type PullRecords } from '@flotilla/images';
+import { type BlobStore, type LoadRecords, openBlobImage, type PullRecords, type RequireRoom } from '@flotilla/images';
 import type { ContainerRuntime, Image } from '@flotilla/runtimes';
 import { KeyedLock } from '../keyed-lock.js';
 import { imageCatalogLimits } from '../limits.js';
 import type { FetchBlobs } from './peer-blobs.js';
+import { droppedImages, droppedNames, isMissingCatalog, unusedImages } from './removable-images.js';
 
 export interface LoadedImagesOptions {
-  readonly runtime: Pick<ContainerRuntime, 'imageStatus' | 'listImages' | 'removeImage' | 'addImage'>;
+  readonly runtime: Pick<ContainerRuntime, 'imageStatus' | 'listImages' | 'removeImage' | 'removeUnusedImages' | 'addImage'>;
   readonly blobs: BlobStore;
   readonly records: LoadRecords;
-  readonly pulls: Pick<PullRecords, 'forget'>;
+  readonly pulls: Pick<PullRecords, 'forget' | 'grantsOf'>;
+  /** Guards the disk of the runtime's images. */
+  readonly requireRoom: RequireRoom;
   readonly fetchBlobs: FetchBlobs;
   readonly clock: Clock;
   readonly log: Logger;
@@ -28,6 +31,7 @@ export interface LoadedImagesOptions {
  */
 export class LoadedImages {
   readonly blobs: BlobStore;
+  readonly requireRoom: RequireRoom;
   readonly #options: LoadedImagesOptions;
   readonly #lock = new KeyedLock();
   /** After a failure, containers start without the catalog until this time on the monotonic clock. */
@@ -36,6 +40,7 @@ export class LoadedImages {
   constructor(options: LoadedImagesOptions) {
     this.#options = options;
     this.blobs = options.blobs;
+    this.requireRoom = options.requireRoom;
   }
 
   /**
@@ -79,8 +84,12 @@ export class LoadedImages {
     }
   }
 
-  /** Gets images that were just added to the catalog. A pushed one may be any artifact, so only a pod unpacks it. */
+  /**
+   * Gets images that were just added to the catalog, and deletes those that they have displaced. A pushed one may be any
+   * artifact, so only a pod unpacks it.
+   */
   async load(names: readonly string[]): Promise<void> {
+    const recorded = await this.#recordedNames();
     const catalog = await this.#options.readCatalog();
     this.#retryAtMs = Number.NEGATIVE_INFINITY;
     try {
@@ -92,6 +101,7 @@ export class LoadedImages {
     } finally {
       this.announce();
     }
+    await this.#removeDropped(recorded, catalog);
   }
 
   /** Starts the pods that wait for an image. */
@@ -119,6 +129,30 @@ export class LoadedImages {
     return { untagged: gone(({ names }) => names), deleted: gone(({ id, ref }) => [id ?? ref]) };
   }
 
+  /**
+   * Makes room for a load. It spares what a container uses, the catalog's images that a workload or a release's record names,
+   * and images that were loaded into only this machine, which nothing could bring back.
+   */
+  async free(hasRoom: () => Promise<boolean>): Promise<void> {
+    const { runtime, pulls } = this.#options;
+    if (await hasRoom()) return;
+    const recorded = await this.#recordedNames();
+    const catalog = await this.#tryCatalog();
+    if (catalog === undefined || isMissingCatalog(catalog)) return;
+
+    const { loaded, unlisted } = unusedImages(await runtime.listImages(), catalog);
+    const pulled: Image[] = [];
+    for (const image of unlisted) if (image.id !== undefined && (await pulls.grantsOf(image.id))) pulled.push(image);
+
+    await this.#removeDropped(recorded, catalog);
+    await this.#collect(catalog);
+    for (const images of [pulled, loaded]) {
+      if (await hasRoom()) return;
+      await this.#removeUnused(images, { includesRecent: false });
+      await this.#collect(catalog);
+    }
+  }
+
   async run(signal: AbortSignal): Promise<void> {
     const { clock, log } = this.#options;
     while (!signal.aborted) {
@@ -129,12 +163,12 @@ export class LoadedImages {
 
   /** Catches up on missed loads, and copies the images that workloads name, so that they outlive the nodes that first had them. */
   async sync(): Promise<void> {
+    const recorded = await this.#recordedNames();
     const catalog = await this.#tryCatalog();
     if (catalog === undefined) return;
 
-    // A catalog that exists lists the nodes. A deleted one can be restored, but the blobs may be the images' only copies.
-    const isMissing = catalog.images.length === 0 && catalog.peers.length === 0;
-    await this.#collect(catalog, isMissing ? Number.POSITIVE_INFINITY : undefined);
+    await this.#removeDropped(recorded, catalog);
+    await this.#collect(catalog, isMissingCatalog(catalog) ? Number.POSITIVE_INFINITY : undefined);
 
     for (const image of catalog.images) {
       try {
@@ -145,6 +179,26 @@ export class LoadedImages {
         this.#options.log.warn({ image: image.name, error: errorMessage(error) }, 'failed to copy a loaded image');
       }
     }
+  }
+
+  async #recordedNames(): Promise<readonly string[]> {
+    return (await this.#options.records.all()).map(({ name }) => name);
+  }
+
+  /** Deletes the images that have left the catalog. The next sync tries again for one that a container uses, or that fails. */
+  async #removeDropped(recorded: readonly string[], catalog: ImageCatalog): Promise<void> {
+    const { runtime, log } = this.#options;
+    if (droppedNames(recorded, catalog).length === 0) return;
+    try {
+      await this.#removeUnused(droppedImages(await runtime.listImages(), recorded, catalog), { includesRecent: true });
+    } catch (error) {
+      log.warn({ error: errorMessage(error) }, 'failed to delete the images that have left the catalog');
+    }
+  }
+
+  async #removeUnused(images: readonly Image[], age: { readonly includesRecent: boolean }): Promise<void> {
+    const ids = new Set(images.flatMap(({ id }) => id ?? []));
+    if (ids.size > 0) await this.#options.runtime.removeUnusedImages({ ids, ...age });
   }
 
   /** The blobs of an image that no workload names last as long as the runtime's garbage collection keeps the image. */
@@ -160,7 +214,7 @@ export class LoadedImages {
       if ((await this.#find(name)) !== undefined) continue;
       await records.remove(name);
       const image = findLoadedImage(catalog, name);
-      if (image !== undefined && !kept.has(image.digest)) onCollected(name);
+      if (image?.name === name && !kept.has(image.digest)) onCollected(name);
     }
     await this.blobs.keepOnly(kept, ageMsMin);
   }
@@ -173,10 +227,10 @@ export class LoadedImages {
       await this.#fetch(image, catalog);
       const names = new Set([name, digestNameOf({ ...image, name })]);
       const opened = await openBlobImage(this.blobs, image.digest);
-      await runtime.addImage?.(opened, [...names]);
+      await runtime.addImage?.(opened, [...names], this.requireRoom);
       // An administrator has loaded it, so it counts as preloaded even if a pod had pulled the same image before.
       if (!isPushed) await this.#options.pulls.forget(opened.id);
-      await records.write({ name, loadedAt, isPushed });
+      for (const given of names) await records.write({ name: given, loadedAt, isPushed });
     });
   }
 

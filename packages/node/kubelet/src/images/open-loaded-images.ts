@@ -1,25 +1,35 @@
 import { readImageCatalog } from '@flotilla/client';
 import { BlobStore, LoadRecords, PullRecords } from '@flotilla/images';
+import type { KubeletConfig } from '../config.js';
 import type { KubeletDeps } from '../kubelet-deps.js';
+import { ImageRoom } from './image-room.js';
 import { LoadedImages, type LoadedImagesOptions } from './loaded-images.js';
 import { peerBlobs } from './peer-blobs.js';
 
 export function openLoadedImages(
-  imageDir: string,
+  { imageDir, rootDir, thresholds }: KubeletConfig,
   { client, runtime, clock, random, log, signal }: KubeletDeps,
   listeners: Pick<LoadedImagesOptions, 'onLoaded' | 'onCollected'>,
 ): LoadedImages | undefined {
   if (runtime.addImage === undefined) return undefined;
-  const blobs = new BlobStore(imageDir, clock);
-  return new LoadedImages({
+  const room = new ImageRoom({
+    thresholds,
+    rootDir,
+    imageFolder: () => runtime.imageFolder(),
+    freeImages: (hasRoom) => loaded.free(hasRoom),
+  });
+  const blobs = new BlobStore(imageDir, clock, (needed) => room.require(needed, imageDir));
+  const loaded: LoadedImages = new LoadedImages({
     ...listeners,
     runtime,
     blobs,
     records: new LoadRecords(imageDir),
     pulls: new PullRecords(imageDir),
+    requireRoom: (needed) => room.require(needed),
     fetchBlobs: peerBlobs(client, blobs, random, signal),
     readCatalog: (stop) => readImageCatalog(client, stop),
     clock,
     log,
   });
+  return loaded;
 }

@@ -2,7 +2,7 @@ import type { LoadedImage } from '@flotilla/api';
 import { errorMessage, type Random, shuffled } from '@flotilla/base';
 import { type ApiClient, dialOptionsOf } from '@flotilla/client';
 import { HttpClient } from '@flotilla/http/dial';
-import type { BlobStore } from '@flotilla/images';
+import { type BlobStore, ImageError } from '@flotilla/images';
 import { imagePeerLimits } from '../limits.js';
 
 /** Downloads the blobs of an image that this node lacks. */
@@ -42,6 +42,7 @@ export function peerBlobs(client: ApiClient, blobs: BlobStore, random: Random, s
           for (const [digest, size] of missing) if (await download(http, peer, digest, size)) missing.delete(digest);
         } catch (error) {
           signal.throwIfAborted();
+          if (error instanceof ImageError && error.code === 'ResourceExhausted') throw error; // No other peer would help.
           failure = ` (${peer}: ${errorMessage(error)})`;
         }
         if (missing.size === 0) return;

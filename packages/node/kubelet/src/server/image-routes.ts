@@ -17,12 +17,14 @@ import { addLoadedImageRoutes } from './loaded-image-routes.js';
 export function addImageRoutes(app: FastifyInstance, runtime: ContainerRuntime, clock: Clock, loaded?: LoadedImages): void {
   if (loaded !== undefined) addLoadedImageRoutes(app, loaded, clock);
   const loader = () => {
-    if (runtime.loadImages === undefined)
+    const { loadImages } = runtime;
+    if (loadImages === undefined || loaded === undefined)
       throw new HttpError(
         501,
         `the container runtime ${runtime.name} cannot load image archives; only the built-in runtime and containerd can`,
       );
-    return runtime.loadImages.bind(runtime);
+    return (archive: AsyncIterable<Buffer>, name: string | undefined) =>
+      loadImages.call(runtime, archive, name, loaded.requireRoom);
   };
   app.get('/imageStore', async () => {
     loader();

@@ -9,9 +9,11 @@ import {
   describeLoaded,
   diskPressurePolicy,
   ensureBuiltinImages,
+  type ImageSelection,
   ImageStore,
   parseReference,
   type RegistrySettings,
+  type RequireRoom,
   type StoredImage,
 } from '@flotilla/images';
 import { flotillaVersion } from '@flotilla/process';
@@ -254,10 +256,10 @@ export class BuiltinRuntime extends LocalRuntime {
     }
   }
 
-  async removeUnusedImages(): Promise<void> {
+  async removeUnusedImages(selection?: ImageSelection): Promise<void> {
     // Update the list of images in use first, because an earlier update may have failed on a full disk.
     await this.#use.record(this.#imagesInUse()).catch(ignoreCodes('ENOSPC', 'EDQUOT'));
-    await this.#use.collect(diskPressurePolicy(this.#collection));
+    await this.#use.collect(diskPressurePolicy(this.#collection, selection));
   }
 
   onCollectionWarning(listener: (reason: string, message: string) => void): void {
@@ -285,12 +287,12 @@ export class BuiltinRuntime extends LocalRuntime {
     }
   }
 
-  async loadImages(archive: AsyncIterable<Buffer>, name: string | undefined): Promise<string> {
-    return describeLoaded(await this.#images.load(archive, name === undefined ? {} : { name }));
+  async loadImages(archive: AsyncIterable<Buffer>, name: string | undefined, requireRoom: RequireRoom): Promise<string> {
+    return describeLoaded(await this.#images.load(archive, { name, requireRoom }));
   }
 
-  async addImage(image: BlobImage, names: readonly string[]): Promise<void> {
-    await this.#images.addLoaded(image, names);
+  async addImage(image: BlobImage, names: readonly string[], requireRoom: RequireRoom): Promise<void> {
+    await this.#images.addLoaded(image, names, requireRoom);
   }
 
   async listImages(): Promise<readonly Image[]> {

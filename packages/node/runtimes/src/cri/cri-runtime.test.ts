@@ -1,14 +1,16 @@
 // @test tier=all process=own
 
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Readable } from 'node:stream';
+import { Readable } from 'node:stream';
 import type { TestContext } from 'node:test';
 import { after, before, test } from 'node:test';
+import { gzipSync } from 'node:zlib';
 import { silentLogger } from '@flotilla/base';
-import { imageArchive } from '@flotilla/images';
+import { type DiskUse, digestOf, imageArchive } from '@flotilla/images';
 import { pushImage, startRegistry } from '@flotilla/images/testing';
 import { systemClock } from '@flotilla/process';
 import { until } from '@flotilla/testing';
@@ -375,7 +377,48 @@ test("the image commands reach the containerd of a kubelet's root directory", op
 test('loadImages imports a streamed archive into containerd', options, async (t) => {
   const { runtime } = await open(t);
   const name = 'localhost/streamed:1';
-  await runtime.loadImages?.(imageArchive({ name, config: {}, files: [{ path: '/b', text: 'b' }] }), undefined);
+  const archive = () => imageArchive({ name, config: {}, files: [{ path: '/b', text: 'b' }] });
+  await assert.rejects(
+    async () => runtime.loadImages?.(archive(), undefined, () => Promise.reject(new Error('no room'))),
+    /no room/,
+  );
+  await runtime.loadImages?.(archive(), undefined, async () => {});
   await until(async () => (await runtime.imageStatus({ image: name, command: [] })) !== undefined);
   await runtime.removeImage({ image: name, command: [] });
 });
+
+test(
+  'addImage requires room for the unpacked layers that containerd lacks, and a selected image is deleted at once',
+  options,
+  async (t) => {
+    const { runtime, dir } = await open(t);
+    const sizeBytes = 2 ** 20;
+    await writeFile(join(dir, 'zeros'), Buffer.alloc(sizeBytes));
+    const tar = execFileSync('tar', ['-C', dir, '-c', 'zeros'], { maxBuffer: 2 * sizeBytes });
+    const blob = gzipSync(tar);
+    const platform = { os: 'linux', architecture: process.arch === 'x64' ? 'amd64' : process.arch };
+    const configuration = Buffer.from(JSON.stringify({ ...platform, rootfs: { type: 'layers', diff_ids: [digestOf(tar)] } }));
+    const id = digestOf(configuration);
+    const config = { mediaType: 'application/vnd.oci.image.config.v1+json', digest: id, size: configuration.length };
+    const layer = { mediaType: 'application/vnd.oci.image.layer.v1.tar+gzip', digest: digestOf(blob), size: blob.length };
+    const manifest = Buffer.from(JSON.stringify({ schemaVersion: 2, config, layers: [layer] }));
+    const image = {
+      id,
+      manifest,
+      configuration,
+      layers: [{ ...layer, diffId: digestOf(tar), open: () => Readable.from([blob]) }],
+    };
+
+    const needs: DiskUse[] = [];
+    for (const name of ['localhost/zeros:1', 'localhost/zeros:2'])
+      await runtime.addImage?.(image, [name], async (needed) => void needs.push(needed));
+    assert.deepEqual(needs, [
+      { bytes: blob.length + sizeBytes + 4_096, files: 1 },
+      { bytes: 0, files: 0 },
+    ]);
+
+    const others = (await runtime.listImages()).filter((other) => other.id !== id);
+    await runtime.removeUnusedImages({ ids: new Set([id]), includesRecent: true });
+    assert.deepEqual(new Set((await runtime.listImages()).map((one) => one.id)), new Set(others.map((one) => one.id)));
+  },
+);

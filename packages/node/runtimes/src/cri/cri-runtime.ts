@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { type Clock, errorMessage, ignoreCodes, type Logger, silentLogger, sleep } from '@flotilla/base';
+import type { ImageSelection } from '@flotilla/images';
 import { readPodMtu } from '@flotilla/system';
 import { unreclaimableBytes, unreclaimableBytesByPod } from '../cgroup-memory.js';
 import type { Housekeeping } from '../housekeeping.js';
@@ -303,11 +304,12 @@ export class CriRuntime implements ContainerRuntime {
   }
 
   get loadImages(): ContainerRuntime['loadImages'] {
-    return this.name === 'containerd' ? (archive, name) => loadArchive(this.#client.endpoint, archive, name) : undefined;
+    if (this.name !== 'containerd') return undefined;
+    return (archive, name, requireRoom) => loadArchive(this.#client.endpoint, archive, name, requireRoom);
   }
 
   get addImage(): ContainerRuntime['addImage'] {
-    return this.name === 'containerd' ? (image, names) => this.#images.add(image, names) : undefined;
+    return this.name === 'containerd' ? (image, names, requireRoom) => this.#images.add(image, names, requireRoom) : undefined;
   }
 
   listImages(): Promise<readonly Image[]> {
@@ -318,8 +320,8 @@ export class CriRuntime implements ContainerRuntime {
     return this.#images.remove(image);
   }
 
-  removeUnusedImages(): Promise<void> {
-    return this.#collector.collectAll();
+  removeUnusedImages(selection?: ImageSelection): Promise<void> {
+    return this.#collector.collectAll(selection);
   }
 
   onCollectionWarning(listener: (reason: string, message: string) => void): void {

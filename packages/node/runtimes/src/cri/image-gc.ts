@@ -1,6 +1,6 @@
 import { statfs } from 'node:fs/promises';
 import { type Cancel, type Clock, errorMessage, type Logger } from '@flotilla/base';
-import { type CollectionPolicy, type Disk, diskPressurePolicy, planCollection } from '@flotilla/images';
+import { type CollectionPolicy, type Disk, diskPressurePolicy, type ImageSelection, planCollection } from '@flotilla/images';
 import { CollectionWarnings } from '../image-gc-warnings.js';
 import { imageCollectionMs } from '../limits.js';
 import type { CriClient } from './cri-client.js';
@@ -98,9 +98,9 @@ export class ImageCollector {
     return deleted;
   }
 
-  /** Deletes all unused images except those that were just added. */
-  async collectAll(): Promise<void> {
-    await this.collect(diskPressurePolicy(this.#options.policy));
+  /** Deletes the selected unused images; by default all, except those that were just added. */
+  async collectAll(selection?: ImageSelection): Promise<void> {
+    await this.collect(diskPressurePolicy(this.#options.policy, selection));
   }
 
   #later(): Cancel {

@@ -1,11 +1,11 @@
 import { type Clock, errorMessage, sleep } from '@flotilla/base';
-import { type BlobImage, blobImageArchive, findBuiltinImage, type LocalImage } from '@flotilla/images';
+import { type BlobImage, blobImageArchive, findBuiltinImage, type LocalImage, type RequireRoom } from '@flotilla/images';
 import { imagePullTimeoutMs } from '../limits.js';
 import { checkNonRoot } from '../non-root.js';
 import { type ContainerConfig, type Image, type ImageSpec, type RegistryCredentials, RuntimeError } from '../runtime.js';
 import type { ImageUser } from './container-config.js';
 import type { CriClient } from './cri-client.js';
-import { importImage, loadArchive } from './import-image.js';
+import { importImage, importSize, loadArchive } from './import-image.js';
 import { imageService } from './protocol/image-service.js';
 
 /** How many times to poll for an imported image to appear in the runtime. */
@@ -57,7 +57,8 @@ export class Images {
   }
 
   /** Like `import`, for an image that was loaded into the cluster. */
-  async add(image: BlobImage, names: readonly string[]): Promise<void> {
+  async add(image: BlobImage, names: readonly string[], requireRoom: RequireRoom): Promise<void> {
+    await requireRoom(await importSize(this.#client.endpoint, image));
     await loadArchive(this.#client.endpoint, blobImageArchive(image, names), undefined);
     for (const name of names) await this.#untilListed(name, image.id);
   }

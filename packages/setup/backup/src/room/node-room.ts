@@ -35,7 +35,7 @@ export function requireSpare(node: string, needed: DiskSpace, spare: DiskSpace):
 }
 
 /**
- * Passes the chunks of images on to a node, which does not check its own disk for them, for as long as the rest of them fits there.
+ * Passes the chunks of images on to a node for as long as the rest of them fits there. The node checks only each chunk.
  * @throws NoRoomError
  */
 export async function* whileRoomOn(

@@ -1,0 +1,38 @@
+import { findLoadedImage, type ImageCatalog, isTaggedImage, loadedImageNames } from '@flotilla/api';
+import type { Image } from '@flotilla/runtimes';
+
+/**
+ * The node's images that have left the catalog.
+ * @param recorded the names that loads have given to images. Read them before the catalog, or a new load would seem to have left it.
+ */
+export function droppedImages(images: readonly Image[], recorded: readonly string[], catalog: ImageCatalog): readonly Image[] {
+  const dropped = new Set(droppedNames(recorded, catalog));
+  const listed = new Set(catalog.images.flatMap(loadedImageNames));
+  return images.filter(({ names }) => {
+    // Only a digest identifies what was loaded: a tag may have gone to a later pull, or to a load into only this machine.
+    const wasLoaded = names.some((name) => !isTaggedImage({ name }) && dropped.has(name));
+    const hasOtherName = names.some((name) => listed.has(name) || (isTaggedImage({ name }) && !dropped.has(name)));
+    return wasLoaded && !hasOtherName;
+  });
+}
+
+export function droppedNames(recorded: readonly string[], catalog: ImageCatalog): readonly string[] {
+  return isMissingCatalog(catalog) ? [] : recorded.filter((name) => findLoadedImage(catalog, name) === undefined);
+}
+
+/** A catalog that exists lists the nodes. A deleted one can be restored, but the nodes may have the images' only copies. */
+export function isMissingCatalog({ images, peers }: ImageCatalog): boolean {
+  return images.length === 0 && peers.length === 0;
+}
+
+/** The node's images, without those of the catalog that a workload or a release's record names. */
+export function unusedImages(
+  images: readonly Image[],
+  catalog: ImageCatalog,
+): { readonly loaded: readonly Image[]; readonly unlisted: readonly Image[] } {
+  const listed = new Set(catalog.images.flatMap(loadedImageNames));
+  const used = new Set(catalog.images.filter(({ name }) => !catalog.unused.includes(name)).flatMap(loadedImageNames));
+  const unused = images.filter(({ names }) => !names.some((name) => used.has(name)));
+  const loaded = unused.filter(({ names }) => names.some((name) => listed.has(name)));
+  return { loaded, unlisted: unused.filter((image) => !loaded.includes(image)) };
+}
