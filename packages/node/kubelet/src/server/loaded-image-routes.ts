@@ -1,4 +1,5 @@
 import { Readable } from 'node:stream';
+import { finished } from 'node:stream/promises';
 import { type Clock, errorMessage } from '@flotilla/base';
 import type { ImageRemoval } from '@flotilla/client';
 import { ImageError, type ImageErrorCode } from '@flotilla/images';
@@ -60,7 +61,13 @@ export function addLoadedImageRoutes(parent: FastifyInstance, images: LoadedImag
     }));
     const appending = { schema: { querystring: { type: 'object', required: ['offset'], properties: { offset: position } } } };
     app.post<Upload>('/imageStore/uploads/:id', appending, async ({ params, query, raw }) => {
-      await blobs.append(params.id, Number(query.offset), raw.iterator({ destroyOnReturn: false })).catch(toHttpError);
+      try {
+        await blobs.append(params.id, Number(query.offset), raw.iterator({ destroyOnReturn: false }));
+      } catch (error) {
+        // An unread body would block the connections that carry it, and with them the upload to another node.
+        await Promise.allSettled([finished(raw.resume())]);
+        toHttpError(error);
+      }
       return {};
     });
     const committing = { schema: { body: { type: 'object', required: ['digest'], properties: { digest: text } } } };
