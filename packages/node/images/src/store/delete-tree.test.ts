@@ -19,9 +19,10 @@ test("deleting a layer does not send its files through this process's thread poo
   });
   const deleteFiles = await layers.detachLayers(['layer']);
 
-  let requests = 0;
-  const hook = createHook({ init: (_id, type) => void (requests += Number(type.startsWith('FSREQ'))) }).enable();
+  const types: string[] = [];
+  const hook = createHook({ init: (_id, type) => void types.push(type) }).enable();
   await deleteFiles().finally(() => hook.disable());
   assert.deepEqual([readdirSync(layers.dir), readdirSync(join(dir, 'work'))], [[], []]);
+  const requests = types.filter((type) => type.startsWith('FSREQ')).length;
   assert.ok(requests < 10, `${requests} requests`);
 });
