@@ -184,7 +184,7 @@ const ownDiskUsers = [
   ...['agent-paths', 'atomic-writer', 'container-mounts', 'fingerprint', 'host-paths', 'mount-point', 'tmpfs'],
   ...['volume-manager', 'volume-usage', 'plugins/empty-dir', 'plugins/files'],
   ...['csi/csi-volumes', 'csi/device-users', 'csi/registrar', 'csi/standard-root-link', 'csi/volume-data'],
-  ...['container-processes', 'file-pool', 'room', 'staged-volume', 'staging', 'volume-restores'],
+  ...['container-processes', 'file-pool', 'staged-volume', 'staging', 'volume-restores'],
 ];
 
 module.exports = {

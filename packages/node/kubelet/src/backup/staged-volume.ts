@@ -7,12 +7,12 @@ import { runningMarginShare } from '@flotilla/api';
 import { type Clock, sleep } from '@flotilla/base';
 import { removeTree, volumeAccess } from '@flotilla/runtimes';
 import type { Threshold } from '../configuration/eviction-thresholds.js';
+import { requireRoom } from '../disk-room.js';
 import { bytesOf, type FileVersion, listFiles, namesVersion } from './file-listing.js';
 import { FilePool, type Link, linkFiles, linksOf } from './file-pool.js';
 import { captureAttemptsMax, precopyMin, precopyPassesMax, settleMs } from './limits.js';
 import { LiveVolume, unpausedWriter } from './live-volume.js';
 import { runProgram } from './programs.js';
-import { requireRoom } from './room.js';
 import { packVolume, type Tar, type TarResult, unpackVolume } from './tar.js';
 
 /**

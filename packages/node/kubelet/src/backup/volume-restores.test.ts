@@ -13,9 +13,9 @@ import type { VolumeUploadOptions } from '@flotilla/api';
 import { ManualClock, silentLogger } from '@flotilla/base';
 import { privileged, program, requires, rootUser, until } from '@flotilla/testing';
 import type { Threshold } from '../configuration/eviction-thresholds.js';
+import { NoRoomError } from '../disk-room.js';
 import { transferStallMs } from './limits.js';
 import { encodeLinks } from './link-list.js';
-import { NoRoomError } from './room.js';
 import { packVolume } from './tar.js';
 import { VolumeRestores } from './volume-restores.js';
 

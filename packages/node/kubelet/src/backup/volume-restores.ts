@@ -8,11 +8,11 @@ import { type Cancel, type Clock, ignoreCodes, type Logger, sleep } from '@floti
 import { removeTree } from '@flotilla/runtimes';
 import { pathExists, receiptOf, refuseMissingVolumesDisk, syncPaths } from '@flotilla/system';
 import type { Threshold } from '../configuration/eviction-thresholds.js';
+import { requireRoom } from '../disk-room.js';
 import type { ClaimedVolumes } from '../volumes/claims.js';
 import { linkFiles } from './file-pool.js';
 import { commitWaitMs, copyBatchMax, roomCheckBytes, transferStallMs } from './limits.js';
 import { LinkListReader } from './link-list.js';
-import { requireRoom } from './room.js';
 import { type Tar, unpackVolume } from './tar.js';
 import { workDirectories, workDirectory } from './work-directory.js';
 

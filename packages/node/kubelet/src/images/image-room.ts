@@ -2,8 +2,8 @@ import { stat } from 'node:fs/promises';
 import type { DiskRoom, DiskSpace } from '@flotilla/api';
 import { mebibytesText } from '@flotilla/base';
 import { ImageError } from '@flotilla/images';
-import { roomOn } from '../backup/room.js';
 import type { Threshold } from '../configuration/eviction-thresholds.js';
+import { roomOn } from '../disk-room.js';
 import { KeyedLock } from '../keyed-lock.js';
 import { imageCatalogLimits } from '../limits.js';
 

@@ -5,8 +5,8 @@ import { volumeAccess } from '@flotilla/runtimes';
 import { pathExists } from '@flotilla/system';
 import type { FastifyInstance, RouteShorthandOptions } from 'fastify';
 import { requireDirectory, type VolumeBackupDeps } from '../backup/node-volumes.js';
-import { roomOn } from '../backup/room.js';
 import { unlessSlow, type VolumeRestores } from '../backup/volume-restores.js';
+import { roomOn } from '../disk-room.js';
 import { directoryBytes, directoryInodes } from '../volumes/disk-usage.js';
 
 type Volumes = readonly BackupVolume[];
