@@ -5,6 +5,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { ManualClock, seededRandom, silentLogger } from '@flotilla/base';
+import { longRun, requires } from '@flotilla/testing';
 import { SilentApiError } from './connection-error.js';
 import { Transport } from './transport.js';
 
@@ -54,4 +55,18 @@ test("a command's timeout ends the wait for a response, but not a body that has 
 
   response.end('gun');
   assert.equal(await body.text(), 'begun');
+});
+
+test("with a command's timeout, a handshake that hangs is reported as the API's silence", requires(longRun), async (t) => {
+  const server = createServer((socket) => socket.resume()).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const connection = { servers: [`https://127.0.0.1:${(server.address() as AddressInfo).port}`] };
+  const clock = new ManualClock();
+  const transport = new Transport({ connection, clock, random: seededRandom(1), log: silentLogger, commandTimeoutMs: 60_000 });
+  t.after(async () => {
+    server.close();
+    await transport.close();
+  });
+  const request = transport.request({ method: 'POST', path: '/api' });
+  await assert.rejects(request, /the API did not respond to POST \/api: the connection timed out$/);
 });

@@ -3,7 +3,7 @@ import type { Agent as NodeAgent } from 'node:http';
 import type { ClientHttp2Stream } from 'node:http2';
 import { jsonText } from '@flotilla/api';
 import type { Clock, Logger, Random } from '@flotilla/base';
-import { randomInt, sleep } from '@flotilla/base';
+import { hasCode, randomInt, sleep } from '@flotilla/base';
 import { Agent, requestWith, unlessAborted, type Wire } from '@flotilla/http';
 import { connectorOf, type DialOptions, dial, type ExecCredential, ExecPlugin, nodeAgent } from '@flotilla/http/dial';
 import { type ConnectionConfig, loadKubeconfig, type RequestHeaders, sameConnection } from '../kubeconfig.js';
@@ -250,11 +250,12 @@ export class Transport {
     try {
       return await this.#anyServer({ ...request, signal });
     } catch (error) {
-      // A request's own, shorter limit does not say what was silent.
-      const isOwnLimit = error instanceof Error && error.name === 'TimeoutError';
-      throw isOwnLimit
-        ? new ConnectionError(this.server, true, `the API did not respond to ${request.method} ${request.path}`)
-        : error;
+      // The shorter limits of a handshake and of some requests do not say what was silent.
+      const problem = `the API did not respond to ${request.method} ${request.path}`;
+      if (error instanceof ConnectionError && hasCode(error.cause, 'ETIMEDOUT'))
+        throw new ConnectionError(error.server, error.sent, `${problem}: the connection timed out`);
+      if (error instanceof Error && error.name === 'TimeoutError') throw new ConnectionError(this.server, true, problem);
+      throw error;
     } finally {
       cancel();
     }
