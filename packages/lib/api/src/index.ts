@@ -78,6 +78,7 @@ export {
   imageCatalogData,
   imageCatalogKey,
   imageRepository,
+  isDisplacedImage,
   isPartOfImage,
   isTaggedImage,
   kubeletEndpoints,

@@ -121,6 +121,18 @@ export function withLoadedImages(catalog: ImageCatalog, added: readonly LoadedIm
   return { ...catalog, images: images.filter((image) => !dropped.includes(image)) };
 }
 
+/**
+ * Whether later loads have displaced a name from the catalog. Its absence alone does not tell: a catalog that was deleted and
+ * begun anew, or restored from a backup, lacks images that workloads need.
+ */
+export function isDisplacedImage(catalog: ImageCatalog, { name, loadedAt }: Pick<LoadedImage, 'name' | 'loadedAt'>): boolean {
+  if (findLoadedImage(catalog, name) !== undefined) return false;
+  const repository = imageRepository(name);
+  const isSuccessor = (image: LoadedImage) =>
+    image.loadedAt > loadedAt && loadedImageNames(image).some((other) => imageRepository(other) === repository);
+  return catalog.images.filter(isSuccessor).length >= unusedPerRepositoryMax;
+}
+
 /** Whether an entry is a manifest inside an index, such as one platform or an attestation. Clients push those separately. */
 export function isPartOfImage(part: LoadedImage, index: LoadedImage): boolean {
   const isInside = part.digest !== index.digest && Object.hasOwn(index.blobs, part.digest);

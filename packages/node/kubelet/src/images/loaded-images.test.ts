@@ -42,6 +42,11 @@ function build(version: string, more: Partial<LoadedImage> = {}): LoadedImage & 
   return { name, id: digestOf(config), digest: digestOf(manifest), blobs, loadedAt: version, ...more };
 }
 
+/** As many further builds of the repository as the catalog keeps. */
+function twentyBuilds(loadedAt: string): readonly LoadedImage[] {
+  return Array.from({ length: 20 }, (_, index) => build(`other ${index}`, { name: `${name}.${index}`, loadedAt }));
+}
+
 async function startPeer(t: TestContext, alter = (text: string) => text): Promise<string> {
   const server = createServer({ cert: pair.cert, key: pair.key }, ({ url = '' }, response) =>
     response.end(alter(contents.get(url.replace(/.*\//, '')) ?? '')),
@@ -227,7 +232,7 @@ test('an image that has left the catalog is deleted with the next load, or once 
   const [first, second, third, fourth] = [build('1'), build('2'), build('3'), build('4')];
   for (const image of [first, second, third]) await node.load(image);
   node.running.add(second.id);
-  node.cluster.catalog = { ...node.cluster.catalog, images: [third] };
+  node.cluster.catalog = { ...node.cluster.catalog, images: [third, ...twentyBuilds('3')] };
   await node.load(fourth);
   assert.deepEqual(node.present(), new Set([second.id, third.id, fourth.id]));
 
@@ -245,11 +250,23 @@ test('no image is deleted while the catalog is missing', async (t) => {
   assert.deepEqual(node.present(), new Set([build('1').id]));
 });
 
+test('no image is deleted because a catalog that was begun anew, or restored, lacks it', async (t) => {
+  const node = await startNode(t);
+  await node.load(build('2'));
+  const begunAnew = [build('3', { name: `${name}.next` })];
+  const restored = twentyBuilds('1');
+  for (const images of [begunAnew, restored]) {
+    node.cluster.catalog = { ...node.cluster.catalog, images };
+    await node.loaded.sync();
+    assert.deepEqual(node.present(), new Set([build('2').id]));
+  }
+});
+
 test("a name that has left the catalog does not take this machine's own images with it", async (t) => {
   const node = await startNode(t);
   await node.load(build('1'));
   node.ids.set(name, 'loaded later').set('localhost/own:1', build('1').id);
-  node.cluster.catalog = { ...node.cluster.catalog, images: [] };
+  node.cluster.catalog = { ...node.cluster.catalog, images: twentyBuilds('2') };
   await node.loaded.sync();
   assert.deepEqual(node.present(), new Set(['loaded later', build('1').id]));
 });

@@ -1,4 +1,12 @@
-import { digestNameOf, findLoadedImage, hasReason, type ImageCatalog, type LoadedImage, qualifiedImageName } from '@flotilla/api';
+import {
+  digestNameOf,
+  findLoadedImage,
+  hasReason,
+  type ImageCatalog,
+  isDisplacedImage,
+  type LoadedImage,
+  qualifiedImageName,
+} from '@flotilla/api';
 import { type Clock, errorMessage, type Logger, sleepUnlessAborted } from '@flotilla/base';
 import type { ImageRemoval, RemovedImages } from '@flotilla/client';
 import { type BlobStore, type LoadRecords, openBlobImage, type PullRecords, type RequireRoom } from '@flotilla/images';
@@ -6,7 +14,7 @@ import type { ContainerRuntime, Image } from '@flotilla/runtimes';
 import { KeyedLock } from '../keyed-lock.js';
 import { imageCatalogLimits } from '../limits.js';
 import type { FetchBlobs } from './peer-blobs.js';
-import { droppedImages, droppedNames, isMissingCatalog, unusedImages } from './removable-images.js';
+import { droppedImages, isMissingCatalog, unusedImages } from './removable-images.js';
 
 export interface LoadedImagesOptions {
   readonly runtime: Pick<ContainerRuntime, 'imageStatus' | 'listImages' | 'removeImage' | 'removeUnusedImages' | 'addImage'>;
@@ -89,7 +97,6 @@ export class LoadedImages {
    * artifact, so only a pod unpacks it.
    */
   async load(names: readonly string[]): Promise<void> {
-    const recorded = await this.#recordedNames();
     const catalog = await this.#options.readCatalog();
     this.#retryAtMs = Number.NEGATIVE_INFINITY;
     try {
@@ -101,7 +108,7 @@ export class LoadedImages {
     } finally {
       this.announce();
     }
-    await this.#removeDropped(recorded, catalog);
+    await this.#removeDropped(catalog);
   }
 
   /** Starts the pods that wait for an image. */
@@ -136,7 +143,6 @@ export class LoadedImages {
   async free(hasRoom: () => Promise<boolean>): Promise<void> {
     const { runtime, pulls } = this.#options;
     if (await hasRoom()) return;
-    const recorded = await this.#recordedNames();
     const catalog = await this.#tryCatalog();
     if (catalog === undefined || isMissingCatalog(catalog)) return;
 
@@ -144,7 +150,7 @@ export class LoadedImages {
     const pulled: Image[] = [];
     for (const image of unlisted) if (image.id !== undefined && (await pulls.grantsOf(image.id))) pulled.push(image);
 
-    await this.#removeDropped(recorded, catalog);
+    await this.#removeDropped(catalog);
     await this.#collect(catalog);
     for (const images of [pulled, loaded]) {
       if (await hasRoom()) return;
@@ -163,11 +169,10 @@ export class LoadedImages {
 
   /** Catches up on missed loads, and copies the images that workloads name, so that they outlive the nodes that first had them. */
   async sync(): Promise<void> {
-    const recorded = await this.#recordedNames();
     const catalog = await this.#tryCatalog();
     if (catalog === undefined) return;
 
-    await this.#removeDropped(recorded, catalog);
+    await this.#removeDropped(catalog);
     await this.#collect(catalog, isMissingCatalog(catalog) ? Number.POSITIVE_INFINITY : undefined);
 
     for (const image of catalog.images) {
@@ -181,16 +186,15 @@ export class LoadedImages {
     }
   }
 
-  async #recordedNames(): Promise<readonly string[]> {
-    return (await this.#options.records.all()).map(({ name }) => name);
-  }
-
   /** Deletes the images that have left the catalog. The next sync tries again for one that a container uses, or that fails. */
-  async #removeDropped(recorded: readonly string[], catalog: ImageCatalog): Promise<void> {
-    const { runtime, log } = this.#options;
-    if (droppedNames(recorded, catalog).length === 0) return;
+  async #removeDropped(catalog: ImageCatalog): Promise<void> {
+    const { runtime, records, log } = this.#options;
+    const displaced = (await records.all()).filter((record) => isDisplacedImage(catalog, record));
+    if (displaced.length === 0) return;
+
+    const dropped = new Set(displaced.map(({ name }) => name));
     try {
-      await this.#removeUnused(droppedImages(await runtime.listImages(), recorded, catalog), { includesRecent: true });
+      await this.#removeUnused(droppedImages(await runtime.listImages(), dropped, catalog), { includesRecent: true });
     } catch (error) {
       log.warn({ error: errorMessage(error) }, 'failed to delete the images that have left the catalog');
     }

@@ -1,12 +1,11 @@
-import { findLoadedImage, type ImageCatalog, isTaggedImage, loadedImageNames } from '@flotilla/api';
+import { type ImageCatalog, isTaggedImage, loadedImageNames } from '@flotilla/api';
 import type { Image } from '@flotilla/runtimes';
 
 /**
  * The node's images that have left the catalog.
- * @param recorded the names that loads have given to images. Read them before the catalog, or a new load would seem to have left it.
+ * @param dropped the names that loads gave to images, and that later loads have displaced
  */
-export function droppedImages(images: readonly Image[], recorded: readonly string[], catalog: ImageCatalog): readonly Image[] {
-  const dropped = new Set(droppedNames(recorded, catalog));
+export function droppedImages(images: readonly Image[], dropped: ReadonlySet<string>, catalog: ImageCatalog): readonly Image[] {
   const listed = new Set(catalog.images.flatMap(loadedImageNames));
   return images.filter(({ names }) => {
     // Only a digest identifies what was loaded: a tag may have gone to a later pull, or to a load into only this machine.
@@ -14,10 +13,6 @@ export function droppedImages(images: readonly Image[], recorded: readonly strin
     const hasOtherName = names.some((name) => listed.has(name) || (isTaggedImage({ name }) && !dropped.has(name)));
     return wasLoaded && !hasOtherName;
   });
-}
-
-export function droppedNames(recorded: readonly string[], catalog: ImageCatalog): readonly string[] {
-  return isMissingCatalog(catalog) ? [] : recorded.filter((name) => findLoadedImage(catalog, name) === undefined);
 }
 
 /** A catalog that exists lists the nodes. A deleted one can be restored, but the nodes may have the images' only copies. */
