@@ -241,13 +241,28 @@ test('an image that has left the catalog is deleted with the next load, or once 
   assert.deepEqual(node.present(), new Set([third.id, fourth.id]));
 });
 
-test('no image is deleted while the catalog is missing', async (t) => {
+test('no loaded image is deleted while the catalog is missing', async (t) => {
   const node = await startNode(t);
   await node.load(build('1'));
   node.cluster.catalog = parseImageCatalog(undefined);
   await node.loaded.sync();
   await node.loaded.free(async () => false);
   assert.deepEqual(node.present(), new Set([build('1').id]));
+});
+
+test('without a catalog, as before the first load, making room deletes pulled images, but no pushed one or blob', async (t) => {
+  const node = await startNode(t);
+  const pushed = build('1', { isPushed: true });
+  node.add(pushed);
+  await node.loaded.provide(name);
+  node.ids.set('docker.io/library/nginx:1', 'pulled');
+  for (const id of ['pulled', pushed.id]) await node.pulls.grant(id, []);
+  node.cluster.catalog = parseImageCatalog(undefined);
+  node.blobClock.wallMs = () => clock.wallMs() + 86_400_000;
+
+  await node.loaded.free(async () => false);
+  assert.deepEqual(node.present(), new Set([pushed.id]));
+  assert.equal(await node.blobs.sizeOf(pushed.id), pushed.blobs[pushed.id]);
 });
 
 test('no image is deleted because a catalog that was begun anew, or restored, lacks it', async (t) => {

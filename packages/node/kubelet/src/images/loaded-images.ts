@@ -141,14 +141,19 @@ export class LoadedImages {
    * and images that were loaded into only this machine, which nothing could bring back.
    */
   async free(hasRoom: () => Promise<boolean>): Promise<void> {
-    const { runtime, pulls } = this.#options;
+    const { runtime, pulls, records } = this.#options;
     if (await hasRoom()) return;
     const catalog = await this.#tryCatalog();
-    if (catalog === undefined || isMissingCatalog(catalog)) return;
+    if (catalog === undefined) return;
 
     const { loaded, unlisted } = unusedImages(await runtime.listImages(), catalog);
+    const recorded = new Set((await records.all()).map(({ name }) => name));
     const pulled: Image[] = [];
-    for (const image of unlisted) if (image.id !== undefined && (await pulls.grantsOf(image.id))) pulled.push(image);
+    for (const image of unlisted) {
+      // An image that was pushed to the cluster's registry has grants too, but no registry has it once the catalog lacks it.
+      if (image.id === undefined || image.names.some((name) => recorded.has(name))) continue;
+      if (await pulls.grantsOf(image.id)) pulled.push(image);
+    }
 
     await this.#removeDropped(catalog);
     await this.#collect(catalog);
@@ -173,7 +178,7 @@ export class LoadedImages {
     if (catalog === undefined) return;
 
     await this.#removeDropped(catalog);
-    await this.#collect(catalog, isMissingCatalog(catalog) ? Number.POSITIVE_INFINITY : undefined);
+    await this.#collect(catalog);
 
     for (const image of catalog.images) {
       try {
@@ -206,7 +211,10 @@ export class LoadedImages {
   }
 
   /** The blobs of an image that no workload names last as long as the runtime's garbage collection keeps the image. */
-  async #collect(catalog: ImageCatalog, ageMsMin?: number): Promise<void> {
+  async #collect(
+    catalog: ImageCatalog,
+    ageMsMin = isMissingCatalog(catalog) ? Number.POSITIVE_INFINITY : undefined,
+  ): Promise<void> {
     const { records, onCollected } = this.#options;
     const kept = new Set<string>();
     for (const image of catalog.images) {
