@@ -57,6 +57,24 @@ test("a command's timeout ends the wait for a response, but not a body that has 
   assert.equal(await body.text(), 'begun');
 });
 
+test("a command's timeout does not end a slow upload to a node", async (t) => {
+  const server = createHttpServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const connection = { servers: [`http://127.0.0.1:${(server.address() as AddressInfo).port}`] };
+  const clock = new ManualClock();
+  const transport = new Transport({ connection, clock, random: seededRandom(1), log: silentLogger, commandTimeoutMs: 10_000 });
+  t.after(async () => {
+    server.close().closeAllConnections();
+    await transport.close();
+  });
+
+  const upload = transport.request({ method: 'POST', path: '/api/v1/nodes/a/proxy/imageStore/uploads/1' });
+  const [, response] = await once(server, 'request');
+  clock.advance(30_000);
+  response.end('stored');
+  assert.equal(await (await upload).body.text(), 'stored');
+});
+
 test("with a command's timeout, a handshake that hangs is reported as the API's silence", requires(longRun), async (t) => {
   const server = createServer((socket) => socket.resume()).listen(0, '127.0.0.1');
   await once(server, 'listening');

@@ -240,7 +240,9 @@ export class Transport {
 
   async #withinCommandTimeout(request: RawRequest): Promise<RawResponse> {
     const { clock, commandTimeoutMs } = this.#options;
-    if (commandTimeoutMs === undefined) return this.#anyServer(request);
+    // A proxied request can be an upload over a slow link, or wait for a busy node, while the API is healthy.
+    const isProxied = /^\/api\/v1\/(nodes|namespaces\/[^/]+\/pods)\/[^/]+\/proxy\//.test(request.path);
+    if (commandTimeoutMs === undefined || isProxied) return this.#anyServer(request);
 
     const limitMs = Math.max(commandTimeoutMs, commandResponseMsMin);
     const silent = new AbortController();

@@ -27,12 +27,11 @@ export function addLoadedImageRoutes(parent: FastifyInstance, images: LoadedImag
   const { blobs } = images;
   const slowly = async (reply: FastifyReply, work: Promise<unknown>) => {
     const response = reply.hijack().raw.writeHead(200, { 'content-type': 'application/json' });
-    let cancel = () => {};
     const beat = () => {
       response.write('\n');
       cancel = clock.after(imageHeartbeatMs, beat);
     };
-    beat(); // The status leaves with the first one, and a command's --timeout waits for that.
+    let cancel = clock.after(imageHeartbeatMs, beat);
     const outcome = await work.then(
       (result = {}) => ({ result }),
       (error: unknown) => ({ error: errorMessage(error), code: statusCodeOf(error) ?? 500 }),
