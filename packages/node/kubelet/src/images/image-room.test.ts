@@ -39,6 +39,12 @@ test('a load that would cross a threshold is refused, although it fits on the di
   assert.equal(node.frees, 1);
 });
 
+test('a load of layers that the node has is accepted even past a threshold', async () => {
+  const { room, node } = roomWith('imagefs.available', 2 ** 52);
+  await room.require({ bytes: 0, files: 0 });
+  assert.equal(node.frees, 0);
+});
+
 test('a load continues if deleting unused images makes room', async () => {
   const { room, node } = roomWith('imagefs.available', 2 ** 52);
   node.onFree = () => Object.assign(node.least, { value: 1 });

@@ -32,6 +32,8 @@ export class ImageRoom {
    * @throws ImageError `ResourceExhausted`
    */
   async require(needed: DiskSpace, directory?: string): Promise<void> {
+    if (needed.bytes === 0 && needed.files === 0) return;
+
     const { measure, hasImages } = await this.#diskOf(directory);
     const fits = ({ spare }: DiskRoom) => spare.bytes >= needed.bytes && spare.files >= needed.files;
     const hasRoom = async () => fits(await measure());
