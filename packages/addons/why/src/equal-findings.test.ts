@@ -33,3 +33,13 @@ test('of two equal findings behind one Service, both pods are named', () => {
   const text = rendered(attributeTo(make('Service', 'web'), [exits('a', 1), exits('b', 1)]));
   assert.match(text, /Service default\/web → Pod default\/a\n.*Same for: Pod default\/b$/ms);
 });
+
+test('findings whose logs differ in more than their numbers stay apart', () => {
+  const logged = (pod: string, line: string) => ({ ...exits(pod, 1), evidence: [line] });
+  const text = rendered([
+    logged('a', '10:00:01 no database'),
+    logged('b', '10:00:01 no license'),
+    logged('c', '10:07:15 no database'),
+  ]);
+  assert.match(text, /no database.*Same for: Pod default\/c.*no license/s);
+});

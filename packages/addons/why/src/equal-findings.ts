@@ -9,9 +9,11 @@ export function equalFindings(findings: readonly Finding[]): readonly (readonly 
   return [...Map.groupBy(findings, keyOf).values()];
 }
 
-function keyOf({ reason, cause, fix, chain, affected, isNormal }: Finding): string {
+function keyOf({ reason, cause, evidence, fix, chain, affected, isNormal }: Finding): string {
   const names = new Set([...chain, ...affected].map(({ name }) => name));
   const withoutNames = (text: string) =>
     text.replace(namedSubject, (match, kind: string) => (names.has(match.slice(kind.length + 1)) ? kind : match));
-  return JSON.stringify([reason, withoutNames(cause), withoutNames(fix.text), isNormal]);
+  // Two applications can exit with one code for different reasons, which only their logs show. Times and counts may differ.
+  const words = evidence.map((line) => withoutNames(line).replace(/\d+/g, ''));
+  return JSON.stringify([reason, withoutNames(cause), words, withoutNames(fix.text), isNormal]);
 }
