@@ -356,7 +356,7 @@ test('resets the stream of an aborted response, and closes the connection if the
   session.on('error', () => {});
   await once(session, 'remoteSettings');
   session.setLocalWindowSize(2 ** 30);
-  const reading = session.request({ ':path': '/reads' });
+  const reading = session.request({ ':path': '/reads' }).resume();
   reading.on('error', () => {});
   await once(reading, 'response');
   responses[0]?.destroy();
