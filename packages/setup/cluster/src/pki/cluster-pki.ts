@@ -10,7 +10,6 @@ import { pathExists } from '@flotilla/system';
 import { serviceAddress } from '../topology/addresses.js';
 import { allHosts, apiUrl, type Cluster, defaultDnsDomain, type Host } from '../topology/cluster.js';
 import { certificateNames, keyFileNames, kubeconfigNames } from '../topology/credential-names.js';
-import { addonHosts } from '../topology/processes.js';
 import { certificateInKubeconfig, needsRenewal, userInKubeconfig } from './expiry.js';
 import { kubeconfig, valueInKubeconfig } from './kubeconfig.js';
 import { convertKubeconfigKeys } from './kubeconfig-keys.js';
@@ -118,9 +117,8 @@ function clusterCertificates(cluster: Cluster): Named[] {
     );
   }
 
-  const metricsHosts = [...new Set([...cluster.controlPlanes, ...addonHosts(cluster, 'metrics')])];
   if (cluster.dnsAddress !== undefined) {
-    const metricsAddresses = metricsHosts.flatMap(({ address, outside = address }) => [...new Set([address, outside])]);
+    const metricsAddresses = cluster.controlPlanes.flatMap(({ address, outside = address }) => [...new Set([address, outside])]);
     const gatewayHosts = ['localhost', '*.localhost', '127.0.0.1', ...cluster.nodes.map(({ address }) => address)];
     named.push(
       [certificateNames.metrics, server('metrics-server', [...metricsServiceNames, ...metricsAddresses])],

@@ -24,6 +24,10 @@ test('a local cluster starts DNS on every node and the other add-ons on two host
   assert.deepEqual(placement(3, 3, ['metrics', 'gateway']), ['dns-1 node-1', 'dns-2 node-2', 'dns-3 node-3']);
 });
 
+test('a cluster with one control plane runs one metrics server', () => {
+  assert.deepEqual(placement(1, 3, ['dns', 'gateway']), ['metrics control-plane-1']);
+});
+
 test('--disable takes add-on names or "none", and rejects anything else', () => {
   assert.equal(parseDisabledAddons([]), undefined);
   assert.deepEqual(parseDisabledAddons(['none']), []);

@@ -20,16 +20,13 @@ import type { ExtraArgs, Plan, ProcessSpec, StatePaths } from './process-spec.js
 /** Two replicas survive the loss of one host; more would only cost memory. */
 export const replicasMax = 2;
 
-/**
- * The hosts that run an add-on in a new cluster. A local cluster with one control plane puts the second metrics
- * server on a node. Other clusters cannot, because only control planes may hold its credentials.
- */
+/** The hosts that run an add-on in a new cluster. Only control planes may hold the metrics server's credentials. */
 export function addonHosts(cluster: Cluster, name: AddonName): readonly Host[] {
   if (name === 'local-storage' || !hasAddon(cluster, name)) return [];
-  const { controlPlanes, nodes, bridge } = cluster;
+  const { controlPlanes, nodes } = cluster;
   if (name === 'dns') return nodes;
   if (name === 'gateway') return nodes.filter(({ spare }) => spare !== true).slice(0, replicasMax);
-  return [...controlPlanes, ...(bridge === undefined ? [] : nodes)].slice(0, replicasMax);
+  return controlPlanes.slice(0, replicasMax);
 }
 
 /** The ports of the load balancer's statistics page and of the dashboard, which run on the same host. */
