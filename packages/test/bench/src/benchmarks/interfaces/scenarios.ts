@@ -57,8 +57,10 @@ async function logs(session: UserSession, scale: number): Promise<void> {
 
 async function follow(session: UserSession, scale: number): Promise<void> {
   const lines = 2 * scale * linesPerMegabyte;
-  const pod = await session.startPod(`until [ -e /tmp/go ]; do sleep 0.05; done; ${writeLog(lines)}; exit`);
-  const script = `kubectl logs --follow ${pod} | wc -l & kubectl exec ${pod} -- touch /tmp/go; wait`;
+  const pod = await session.startPod(`until [ -e /tmp/go ]; do sleep 0.05; done; ${writeLog(lines)}`);
+  // The container keeps running, because the stock kubelet may lose the last lines of one that exits.
+  const reader = `sed '/^last$/q' < <(kubectl logs --follow ${pod} 2>/dev/null) | wc -l`;
+  const script = `${reader} & kubectl exec ${pod} -- touch /tmp/go; wait $!`;
   await session.timeScript(`kubectl logs --follow of ${2 * scale} MB`, script, lines);
 }
 

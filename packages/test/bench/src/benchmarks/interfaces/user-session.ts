@@ -78,7 +78,7 @@ export class UserSession {
     return name;
   }
 
-  /** Records the time that `work` takes, and the CPU time of all processes of the machine meanwhile, clients included. */
+  /** Records the time that `work` takes, and the CPU time of all processes of the machine meanwhile, clients included. It misses processes that nobody waits for, such as containerd's shims. */
   async time(title: string, work: () => Promise<unknown>): Promise<void> {
     const startCpuMs = treeCpuMs(1);
     const startMs = performance.now();
