@@ -2,6 +2,7 @@ import { StateDir } from '@flotilla/cluster';
 import { ControlClient, hostFaults, processFaults } from '@flotilla/supervisor';
 import { renderColumns } from '../columns.js';
 import { defineCommand, type SelectionFlags, type SubcommandGroup } from '../command.js';
+import { namesOfHosts } from './host-names.js';
 
 const control = (options: SelectionFlags) => new ControlClient(new StateDir(options.stateDir));
 
@@ -45,9 +46,8 @@ const slow = defineCommand<SelectionFlags>({
   arguments: '<processes-or-hosts...>',
   async run(names, options) {
     const client = control(options);
-    // A host whose supervisor is slow to respond is missing from the hosts, but its processes are listed.
     const [hosts = [], processes = []] = await Promise.all([client.hosts(), client.processes()]);
-    const hostNames = [...hosts.map(({ name }) => name), ...processes.map(({ host }) => host)];
+    const hostNames = namesOfHosts(hosts, processes);
     for (const name of names) await (hostNames.includes(name) ? client.breakHost(name, 'slow') : client.act(name, 'slow'));
     return 0;
   },
