@@ -35,11 +35,17 @@ test('of two equal findings behind one Service, both pods are named', () => {
 });
 
 test('findings whose logs differ in more than their numbers stay apart', () => {
-  const logged = (pod: string, line: string) => ({ ...exits(pod, 1), evidence: [line] });
+  const logged = (pod: string, line: string) => ({ ...exits(pod, 1), evidence: [`log: ${line}`] });
   const text = rendered([
     logged('a', '10:00:01 no database'),
     logged('b', '10:00:01 no license'),
     logged('c', '10:07:15 no database'),
   ]);
   assert.match(text, /no database.*Same for: Pod default\/c.*no license/s);
+});
+
+test("a pod's restarts, and its name in its log, do not keep it apart", () => {
+  const first = { ...exits('a', 1), evidence: ['log: a cannot start'] };
+  const second = { ...exits('b', 1), evidence: ['Restarted 2 times.', 'log: b cannot start'] };
+  assert.equal(headlines(rendered([first, second]))?.length, 1);
 });

@@ -14,6 +14,7 @@ function keyOf({ reason, cause, evidence, fix, chain, affected, isNormal }: Find
   const withoutNames = (text: string) =>
     text.replace(namedSubject, (match, kind: string) => (names.has(match.slice(kind.length + 1)) ? kind : match));
   // Two applications can exit with one code for different reasons, which only their logs show. Times and counts may differ.
-  const words = evidence.map((line) => withoutNames(line).replace(/\d+/g, ''));
+  const logged = evidence.filter((line) => line.startsWith('log: '));
+  const words = logged.map((line) => line.replace(/[\w.-]+/g, (word) => (names.has(word) ? '' : word.replace(/\d+/g, ''))));
   return JSON.stringify([reason, withoutNames(cause), words, withoutNames(fix.text), isNormal]);
 }
