@@ -1,5 +1,5 @@
 import { hasReason, resourceTypes, StatusError } from '@flotilla/api';
-import { compareText, errorMessage, inBatches, lineBatches } from '@flotilla/base';
+import { compareText, errorMessage, hasCode, inBatches, lineBatches } from '@flotilla/base';
 import { type ApiClient, resourcePath } from '@flotilla/client';
 
 export interface LogSearch {
@@ -73,18 +73,36 @@ async function linesOfPods(client: ApiClient, search: LogSearch): Promise<readon
       [...(spec.initContainers ?? []), ...spec.containers].map(({ name }) => ({ pod: metadata.name, container: name })),
     )
     .filter(({ container }) => container === (search.container ?? container));
-  const found = await inBatches(containers, (one) => {
-    const read = () => linesOfContainer(client, one.pod, one.container, search);
-    // A restart of the API server breaks the response off.
-    return read().catch((error: unknown) => (error instanceof BrokenLogError ? read() : Promise.reject(error)));
-  });
+  const found = await inBatches(containers, (one) =>
+    retryIfBroken(() => linesOfContainer(client, one.pod, one.container, search)),
+  );
   return found.flat();
 }
 
 class BrokenLogError extends Error {}
 
-/** Filters the log as it arrives, so that only the wanted lines stay in memory. */
-async function linesOfContainer(client: ApiClient, pod: string, container: string, search: LogSearch): Promise<LogLine[]> {
+/** A restart of the API server breaks a response off. If the log is gone by the second read, its lines are missing. */
+async function retryIfBroken(read: () => Promise<LogLine[] | undefined>): Promise<LogLine[]> {
+  try {
+    return (await read()) ?? [];
+  } catch (error) {
+    if (!(error instanceof BrokenLogError) || hasCode(error.cause, 'UND_ERR_BODY_TIMEOUT')) throw error;
+    const lines = await read();
+    if (lines === undefined) throw error;
+    return lines;
+  }
+}
+
+/**
+ * Filters the log as it arrives, so that only the wanted lines stay in memory.
+ * @returns undefined if the container has no log
+ */
+async function linesOfContainer(
+  client: ApiClient,
+  pod: string,
+  container: string,
+  search: LogSearch,
+): Promise<LogLine[] | undefined> {
   const { namespace, sinceMs, tail } = search;
   const wanted = search.text.toLowerCase();
   const query = {
@@ -101,7 +119,7 @@ async function linesOfContainer(client: ApiClient, pod: string, container: strin
       if (error instanceof StatusError && [400, 404].includes(error.code)) return undefined;
       throw error;
     });
-  if (response === undefined) return [];
+  if (response === undefined) return undefined;
 
   const found: LogLine[] = [];
   try {
