@@ -119,6 +119,8 @@ export const eventMessageMax = 1_024;
  * 10 MB is too low, because each stream may buffer a chunk to send, and a window of unread data.
  */
 export const sessionMegabytesMax = 256;
+/** Streams per connection to a pod. If they all stall, they stay below `sessionMegabytesMax`, and hold up no others. */
+export const podStreamsMax = 500;
 
 /** Limits for querying a node's service proxy for the original client IP of a masqueraded connection. */
 export const clientLookup = {

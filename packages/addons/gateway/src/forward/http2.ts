@@ -3,7 +3,7 @@ import { isIP } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 import type { Clock } from '@flotilla/base';
 import { headerObject } from '@flotilla/http';
-import { podIdleMs, sessionMegabytesMax } from '../limits.js';
+import { podIdleMs, podStreamsMax, sessionMegabytesMax } from '../limits.js';
 import { originOf, poolKeyOf, type Target } from './backend.js';
 import type { DialedSocket, Dialer } from './dialer.js';
 import { hasBody } from './exchange.js';
@@ -73,7 +73,8 @@ export class Http2Transport {
 }
 
 function hasRoom({ session, streams }: Connection): boolean {
-  return !session.closed && !session.destroyed && streams < (session.remoteSettings.maxConcurrentStreams ?? Infinity);
+  if (session.closed || session.destroyed) return false;
+  return streams < Math.min(session.remoteSettings.maxConcurrentStreams ?? Infinity, podStreamsMax);
 }
 
 async function dispatch({ session, track }: Connection, relay: Relay): Promise<void> {

@@ -7,7 +7,7 @@ import { type TestContext, test } from 'node:test';
 import { ManualClock } from '@flotilla/base';
 import { until } from '@flotilla/testing';
 import { http2Server } from '../connections/http-servers.js';
-import { sessionMegabytesMax } from '../limits.js';
+import { podStreamsMax, sessionMegabytesMax } from '../limits.js';
 import { testDialer } from '../testing/test-dialer.js';
 import { Forwarder } from './forwarder.js';
 import { backlogCheckMs, busyMs, initialWindowSize, ReceiveWindows } from './receive-windows.js';
@@ -88,6 +88,24 @@ test('the gateway widens the windows of a distant visitor and of a distant pod',
     assert.ok(windowOf(session) > initialWindowSize);
     assert.ok(session.state.remoteWindowSize > mebibyte);
   }
+});
+
+test('a pod without a stream limit gets a second connection before stalled streams could fill the first', async (t) => {
+  const clock = new ManualClock();
+  const sessions: unknown[] = [];
+  const pod = createServer().on('stream', (stream) => sessions.push(stream.on('error', ignore).session));
+  const backend = { endpoints: [{ host, port: await listen(t, pod) }], isHttp2: true };
+  const forwarder = new Forwarder(clock, testDialer());
+  t.after(() => forwarder.close());
+  const port = await listen(
+    t,
+    http2Server((exchange) => forwarder.forward(exchange, backend).catch(ignore), clock),
+  );
+
+  const visitors = Array.from({ length: 5 }, () => dial(t, port));
+  for (let count = 0; count <= podStreamsMax; count++) visitors[count % visitors.length]?.request().on('error', ignore);
+  await until(() => sessions.length > podStreamsMax);
+  assert.equal(new Set(sessions).size, 2);
 });
 
 test('a body that is not read earns no wider window', async (t) => {

@@ -54,7 +54,8 @@ export function createHttp2Server({ maxStreams, goawayChance, idleMs, bodyStallM
       enablePush: false,
     },
     maxHeaderListPairs: headerFieldsMax,
-    maxSessionMemory: sessionMemoryMebibytes,
+    // Node.js counts unread data too, and stops receiving on all streams above this.
+    maxSessionMemory: Math.max(sessionMemoryMebibytes, Math.ceil((2 * streamWindowBytes * maxStreams) / 1e6)),
   });
 
   server.on('session', (session) => {

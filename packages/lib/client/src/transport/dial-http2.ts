@@ -33,6 +33,7 @@ export async function dialHttp2(
 function sessionOver(socket: TLSSocket, server: string): ClientHttp2Session {
   const session = connect(server, {
     createConnection: () => socket,
+    maxSessionMemory: 64, // in MB; above it, the unread data of paused watches would stop the others
     settings: { enablePush: false, initialWindowSize: streamWindowBytes },
   });
   session.on('error', () => session.destroy()); // The error can be dropped here, because each stream gets its own error event.
