@@ -27,7 +27,7 @@ export const entrySources = Object.fromEntries(
   ),
 );
 
-/** How sources become JavaScript, in the bundles and in `dist/` alike. The options match tsconfig.base.json. */
+/** How sources become JavaScript, in the bundles and in `dist/` alike. The options for TypeScript and JSX match the tsconfig files. */
 export const transform = {
   target: 'node26',
   typescript: { onlyRemoveTypeImports: true },
