@@ -35,10 +35,7 @@ export interface RunningStore {
  */
 export async function runStore(config: StoreConfig, context: DaemonContext): Promise<RunningStore> {
   const { clock, random, log, metrics } = context;
-  let onFatal: (error: unknown) => void = () => {};
-  const failed = new Promise<never>((_resolve, reject) => {
-    onFatal = reject;
-  });
+  const { promise: failed, reject: onFatal } = Promise.withResolvers<never>();
   failed.catch(() => {}); // prevents an unhandled rejection before the caller awaits `failed`
 
   const openMachine = (backend: Parameters<typeof MvccStore.open>[0]) =>

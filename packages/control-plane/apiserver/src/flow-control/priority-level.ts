@@ -100,10 +100,7 @@ export class PriorityLevel {
     const queues = this.#queues;
     if (queues === undefined || !this.#isQueuing) return 'concurrency-limit';
     const queue = queues.queueFor(flow);
-    let enter: (seat: Seat) => void = () => {};
-    const seat = new Promise<Seat>((resolve) => {
-      enter = resolve;
-    });
+    const { promise: seat, resolve: enter } = Promise.withResolvers<Seat>();
     const waiter: Waiter = { seats, dispatch: () => enter(this.#occupy(seats, queue)) };
     if (!queues.enqueue(queue, waiter)) return 'queue-full';
     this.#noteDemand();

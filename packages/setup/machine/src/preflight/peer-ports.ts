@@ -56,10 +56,7 @@ export async function isContactedByStore(
   clock: Clock = systemClock,
 ): Promise<boolean> {
   const done = new AbortController();
-  let settle: (isContacted: boolean) => void = () => {};
-  const contacted = new Promise<boolean>((resolve) => {
-    settle = resolve;
-  });
+  const { promise: contacted, resolve: settle } = Promise.withResolvers<boolean>();
   try {
     const isListening = await answerProbes(host.address, storePorts.peer, done.signal, () => settle(true));
     if (!isListening) return true; // A port that is taken has its own check.

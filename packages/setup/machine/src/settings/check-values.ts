@@ -105,7 +105,7 @@ async function parse(
   const directory = mkdtempSync(join(tmpdir(), 'flotilla-check-'));
   const file = join(directory, 'config');
   const tidy = (message: string) =>
-    message.replace(/^error: /, '').replaceAll(new RegExp(`(--config )?${file.replace(/\W/g, '\\$&')}(: )?`, 'g'), '');
+    message.replace(/^error: /, '').replaceAll(new RegExp(`(--config )?${RegExp.escape(file)}(: )?`, 'g'), '');
   return withTemporary(directory, async () => {
     if (text !== undefined) writeFileSync(file, text);
     try {

@@ -84,10 +84,7 @@ async function spdyStreams(socket: Duplex, protocol: string, wanted: RequestedSt
   const all = ['error', ...expected, ...(wanted.tty && resizable.has(protocol) ? ['resize'] : [])];
 
   const streams = new Map<string, SpdyStream>();
-  let complete = () => {};
-  const opened = new Promise<void>((resolve) => {
-    complete = resolve;
-  });
+  const { promise: opened, resolve: complete } = Promise.withResolvers<void>();
   const connection = new SpdyConnection(socket, {
     role: 'server',
     streamsMax: commandStreamsMax,
