@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
+import { addAbortSignal } from 'node:stream';
 import { json } from 'node:stream/consumers';
 import { connect } from 'node:tls';
 import { type Clock, errorMessage } from '@flotilla/base';
@@ -97,8 +98,11 @@ export class Peers {
     try {
       const connectMs = spare === true ? peerTimeoutsMs.connectToSpare : peerTimeoutsMs.connect;
       const socket = await connectTcp({ host, port }, connectMs, this.#clock);
-      const createConnection = () => connect({ socket, host, ...this.#tls.current() });
       const signal = AbortSignal.timeout(method === 'GET' ? peerTimeoutsMs.list : peerTimeoutsMs.action);
+      const secured = addAbortSignal(signal, connect({ socket, host, ...this.#tls.current() }));
+      // Node.js fails a request whose socket has unread bytes, even if they belong to the handshake.
+      await once(secured, 'secureConnect');
+      const createConnection = () => secured;
       [response] = await once(request({ host, port, method, path, signal, createConnection }).end(), 'response');
       body = (await json(response)) as Record<string, unknown>;
     } catch (error) {
