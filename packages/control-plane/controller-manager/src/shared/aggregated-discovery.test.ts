@@ -19,7 +19,17 @@ test('discovery reads only the aggregated documents, and reports a stale version
   }));
   const { resources, failed } = await served.refresh(t.signal);
   assert.deepEqual(resources, [
-    { group: 'sea.test', version: 'v2', plural: 'boats', kind: 'Boat', namespaced: true, verbs: ['list'] },
+    {
+      group: 'sea.test',
+      version: 'v2',
+      plural: 'boats',
+      kind: 'Boat',
+      namespaced: true,
+      verbs: ['list'],
+      singular: 'boat',
+      shortNames: [],
+      categories: [],
+    },
   ]);
   assert.deepEqual([[...failed.keys()], request.mock.callCount()], [['sea.test/v3'], 2]);
 });
