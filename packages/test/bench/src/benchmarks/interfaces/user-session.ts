@@ -87,7 +87,10 @@ export class UserSession {
     this.figures[`${title}, CPU s`] = (treeCpuMs(1) - startCpuMs) / 1_000;
   }
 
-  /** Times a script. @throws Error unless it prints `expected`, which shows that it has done all the work */
+  /**
+   * Times a script.
+   * @throws Error unless it prints `expected`, which shows that it has done all the work
+   */
   timeScript(title: string, script: string, expected: number): Promise<void> {
     return this.time(title, async () => {
       const printed = await this.sh(script);
