@@ -123,7 +123,7 @@ export function withLoadedImages(catalog: ImageCatalog, added: readonly LoadedIm
 
 /**
  * Whether later loads have displaced a name from the catalog. Its absence alone does not tell: a catalog that was deleted and
- * begun anew, or restored from a backup, lacks images that workloads need.
+ * recreated, or restored from a backup, lacks images that workloads need.
  */
 export function isDisplacedImage(catalog: ImageCatalog, { name, loadedAt }: Pick<LoadedImage, 'name' | 'loadedAt'>): boolean {
   if (findLoadedImage(catalog, name) !== undefined) return false;

@@ -265,7 +265,7 @@ test('without a catalog, as before the first load, making room deletes pulled im
   assert.equal(await node.blobs.sizeOf(pushed.id), pushed.blobs[pushed.id]);
 });
 
-test('no image is deleted because a catalog that was begun anew, or restored, lacks it', async (t) => {
+test('no image is deleted because a catalog that was recreated, or restored, lacks it', async (t) => {
   const node = await startNode(t);
   await node.load(build('2'));
   const begunAnew = [build('3', { name: `${name}.next` })];
