@@ -28,6 +28,7 @@ export {
   hostnameValue,
   parseHostnameRecords,
 } from './hostname-records.js';
+export { LastingWarning } from './lasting-warning.js';
 export { type LeaderElectionOptions, leaseNamespace, runElected } from './leader-election.js';
 export { LeaderElector, type LeaderElectorOptions, LeadershipLostError } from './leader-elector.js';
 export { type LeaseLock, leaseLock } from './lease-lock.js';

@@ -10,7 +10,7 @@ import { withApiSource } from './pod-model/critical.js';
 import { podUid } from './pod-model/pod-state.js';
 import { deletePod } from './pods/delete-pod.js';
 import type { PodWorkers } from './pods/pod-workers.js';
-import { OversizedFiles } from './static-pods/oversized-files.js';
+import { oversizedFileWarning } from './static-pods/oversized-files.js';
 import { StaticPods } from './static-pods/static-pods.js';
 
 interface PodSourcesDeps extends KubeletDeps {
@@ -105,7 +105,7 @@ export class PodSources {
     // Lazy: most nodes have no static pods.
     const { ManifestDirectory } = await import('./static-pods/manifest-directory.js');
     const directory = new ManifestDirectory({ path, nodeName, everyMs, clock, log });
-    const oversized = new OversizedFiles(this.#deps.recorder, clock);
+    const oversized = oversizedFileWarning(this.#deps.recorder, clock);
     directory.follow((pods) => {
       this.staticPods.set(pods);
       oversized.report(this.#deps.node(), directory.sizeProblem);

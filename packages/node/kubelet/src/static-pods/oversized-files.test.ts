@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Node, Persisted } from '@flotilla/api';
 import { ManualClock } from '@flotilla/base';
-import { OversizedFiles } from './oversized-files.js';
+import { oversizedFileWarning } from './oversized-files.js';
 
 test('a file that is too large is reported once the Node exists, every ten minutes, and when it is gone', () => {
   const node = { metadata: { name: 'n' } } as Persisted<Node>;
   const clock = new ManualClock();
   const reasons: string[] = [];
   const record = (_: unknown, reason: string) => void reasons.push(reason);
-  const files = new OversizedFiles({ warning: record, normal: record }, clock);
-  const reported = (...args: Parameters<OversizedFiles['report']>) => {
+  const files = oversizedFileWarning({ warning: record, normal: record }, clock);
+  const reported = (...args: Parameters<typeof files.report>) => {
     files.report(...args);
     return reasons.splice(0).join();
   };

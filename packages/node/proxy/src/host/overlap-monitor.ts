@@ -1,6 +1,6 @@
 import type { Node, Persisted } from '@flotilla/api';
 import type { Clock, Logger } from '@flotilla/base';
-import type { EventRecorder } from '@flotilla/controller-kit';
+import { type EventRecorder, LastingWarning } from '@flotilla/controller-kit';
 import type { RunCommand } from '../command.js';
 import { notEnforcedRepeatMs } from '../limits.js';
 import { podCidrs } from '../plan/plan-routes.js';
@@ -19,12 +19,19 @@ interface OverlapDeps {
 export class OverlapMonitor {
   readonly #ranges: Omit<ClusterRanges, 'own'>;
   readonly #deps: OverlapDeps;
+  readonly #warning: LastingWarning;
   #cause: string | undefined;
-  #reported: { readonly cause: string; readonly atMs: number } | undefined;
 
   constructor(ranges: Omit<ClusterRanges, 'own'>, deps: OverlapDeps) {
     this.#ranges = ranges;
     this.#deps = deps;
+    this.#warning = new LastingWarning({
+      recorder: deps.recorder,
+      clock: deps.clock,
+      reason: 'NetworkOverlap',
+      resolvedMessage: "no network of the host overlaps the cluster's CIDRs",
+      repeatMs: notEnforcedRepeatMs,
+    });
   }
 
   get cause(): string | undefined {
@@ -33,7 +40,7 @@ export class OverlapMonitor {
 
   /** @throws CommandError */
   async sync(node: Persisted<Node> | undefined): Promise<void> {
-    const { run, clock, log, recorder, onChanged } = this.#deps;
+    const { run, log, onChanged } = this.#deps;
     const overlaps = await findOverlaps({ ...this.#ranges, own: podCidrs(node) }, run);
     const cause = overlaps.map(({ text }) => text).join('; ') || undefined;
     if (cause !== this.#cause) {
@@ -41,12 +48,6 @@ export class OverlapMonitor {
       onChanged(overlaps.map(({ network }) => network));
     }
     this.#cause = cause;
-    const reported = this.#reported;
-    const isDue = reported !== undefined && clock.monotonicMs() - reported.atMs >= notEnforcedRepeatMs;
-    if (node === undefined || (cause === reported?.cause && !isDue)) return;
-    if (cause === undefined)
-      recorder.normal(node, 'NetworkOverlapResolved', "no network of the host overlaps the cluster's CIDRs");
-    else recorder.warning(node, 'NetworkOverlap', cause);
-    this.#reported = cause === undefined ? undefined : { cause, atMs: clock.monotonicMs() };
+    this.#warning.report(node, cause);
   }
 }
