@@ -56,6 +56,7 @@ export {
   volumeFrames,
 } from './conventions/backup-protocol.js';
 export { confineUsersLabel, hasKubernetesTiming, timingSetting } from './conventions/cluster-settings.js';
+export { type ComposePod, composeNames } from './conventions/compose.js';
 export {
   type DiskRoom,
   type DiskSpace,

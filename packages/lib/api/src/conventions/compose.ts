@@ -1,0 +1,35 @@
+/** What the objects of a Compose file ask of the kubelet, the proxy and DNS, where Kubernetes has no field for Docker's behavior. */
+
+export const composeNames = {
+  /** A pod's label: the name of its Compose service, as a DNS label. */
+  serviceLabel: 'flotilla.local/service',
+  /** A pod's annotation: `ComposePod` as JSON. */
+  podAnnotation: 'flotilla.local/compose',
+  /** A Node's label, `true` if its kubelet applies that annotation. Such pods select it, so that no other node ignores it. */
+  nodeLabel: 'flotilla.local/compose',
+  /** A Service's annotation. With `true`, its cluster IP leads to the pods on every TCP and UDP port. */
+  allPortsAnnotation: 'flotilla.local/all-ports',
+  /** A Service's annotation: further names within its namespace, separated by commas. They may have underscores and dots. */
+  aliasesAnnotation: 'flotilla.local/aliases',
+  /**
+   * In such a pod, a variable with this prefix holds a confidential argument. It replaces `$(NAME)` in the commands of the
+   * container and of its probes and hooks, and the container does not get it.
+   */
+  argumentPrefix: 'FLOTILLA_ARGUMENT_',
+} as const;
+
+/** A pod with this annotation also gets no `KUBERNETES_*` variables, and its Secret volumes keep the content that they had first. */
+export interface ComposePod {
+  /** Replaces the image's `USER`, so it may have names. */
+  readonly user?: string;
+  /** Supplementary groups, by their names in the image. */
+  readonly groups?: readonly string[];
+  /** Replaces the image's `STOPSIGNAL`. */
+  readonly stopSignal?: string;
+  /** The mount paths whose volume, while it is empty, gets the files, owner and mode that the image has there. */
+  readonly fill?: readonly string[];
+  /** Names that `/etc/hosts` resolves to the pod's own IP, so that a program can listen on them. */
+  readonly names?: readonly string[];
+  /** How long a container may run before its startup probe counts as failing. It is not restarted for that. */
+  readonly healthyWithinSeconds?: number;
+}
