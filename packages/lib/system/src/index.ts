@@ -66,6 +66,17 @@ export {
   readProbeResults,
   writePolicyEnforcement,
 } from './probe-results.js';
+export {
+  failureDetail,
+  ProgramError,
+  ProgramFailed,
+  ProgramNotStarted,
+  type ProgramOutput,
+  ProgramTimedOut,
+} from './programs/program-error.js';
+export { type RunOptions, runProgram, runProgramSync } from './programs/run-program.js';
+export { killGroup, noTimeout } from './programs/running-program.js';
+export { followProgram, streamProgram } from './programs/stream-program.js';
 export { pathExists, readIfPossible, readUnlessMissing } from './read-file.js';
 export { FileTooLargeError, fileLimits, readLimited, readLimitedAsync } from './read-limited.js';
 export { relayDatagrams } from './relay-datagrams.js';
