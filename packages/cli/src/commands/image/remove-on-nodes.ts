@@ -41,17 +41,35 @@ export function pruneOnNodes(options: PruneFlags): Promise<number> {
 
 /** Removes images from the catalog and from all nodes. */
 export function removeOnNodes(names: readonly string[], options: KubeconfigFlags): Promise<number> {
-  return withClient(openCluster(options), async (client) => {
-    let hasFailed = false;
-    for (const name of names) {
-      const dropped = await dropFromCatalog(client, (catalog) => removedImages(catalog, name));
-      const { exitCode, isFound } = await removeEverywhere(client, { remove: [name] });
-      const isUnknown = !isFound && dropped.length === 0;
-      if (isUnknown) console.error(`Error: no such image ${name}`);
-      if (isUnknown || exitCode !== 0) hasFailed = true;
-    }
-    return hasFailed ? 1 : 0;
-  });
+  return withClient(openCluster(options), (client) => removeNames(client, names));
+}
+
+/** @returns the exit code */
+export async function removeNames(client: ApiClient, names: readonly string[]): Promise<number> {
+  const before = await updateImageCatalog(client, (catalog) => withoutNames(catalog, names).catalog);
+  const { listed, unlisted } = withoutNames(before, names);
+
+  // A node checks all its images after each request, so the names that are known to exist share one.
+  let hasFailed = listed.length > 0 && (await removeEverywhere(client, { remove: listed })).exitCode !== 0;
+  for (const name of unlisted) {
+    const { exitCode, isFound } = await removeEverywhere(client, { remove: [name] });
+    if (!isFound) console.error(`Error: no such image ${name}`);
+    if (!isFound || exitCode !== 0) hasFailed = true;
+  }
+  return hasFailed ? 1 : 0;
+}
+
+/** The catalog without these images, and the names by whether it had them. */
+function withoutNames(catalog: ImageCatalog, names: readonly string[]) {
+  const listed: string[] = [];
+  const unlisted: string[] = [];
+  let { images } = catalog;
+  for (const name of names) {
+    const dropped = removedImages({ ...catalog, images }, name);
+    (dropped.length > 0 ? listed : unlisted).push(name);
+    images = images.filter((image) => !dropped.includes(image));
+  }
+  return { catalog: { ...catalog, images }, listed, unlisted };
 }
 
 /** Whether the cluster has a loaded image of one of these names. False, with a warning, if that cannot be read. */

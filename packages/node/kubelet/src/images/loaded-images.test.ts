@@ -128,7 +128,7 @@ async function startNode(t: TestContext, peers?: readonly string[]) {
     await loaded.load([image.name]);
   };
   const present = () => new Set(ids.values());
-  return { ids, running, disk, pulls, load, present, cluster, blobs, blobClock, loaded, add, startPod };
+  return { runtime, ids, running, disk, pulls, load, present, cluster, blobs, blobClock, loaded, add, startPod };
 }
 
 test('a pod starts with a loaded image that only another node has', async (t) => {
@@ -185,6 +185,15 @@ test('a copy outlasts garbage collection while a workload names the image', asyn
   node.cluster.catalog = { ...node.cluster.catalog, unused: [name] };
   await node.loaded.remove({ remove: [] });
   assert.equal(await node.blobs.sizeOf(image.id), undefined);
+});
+
+test('an image that cannot be removed does not keep the others of its request', async (t) => {
+  const node = await startNode(t);
+  node.ids.set('a', '1').set('b', '2').set('c', '3');
+  const { removeImage } = node.runtime;
+  node.runtime.removeImage = (spec) => (spec.image === 'b' ? Promise.reject(new Error('b is busy')) : removeImage(spec));
+  await assert.rejects(node.loaded.remove({ remove: ['a', 'b', 'c'] }), { message: 'b is busy' });
+  assert.deepEqual([...node.ids.keys()], ['b']);
 });
 
 test('pruning removes replaced images, except those that containers run', async (t) => {

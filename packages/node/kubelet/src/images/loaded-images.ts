@@ -127,9 +127,12 @@ export class LoadedImages {
       ({ id, ref, names }) =>
         id !== undefined && isStale(id) && isStale(ref) && names.every((name) => name.includes('@') && isStale(name)),
     );
+    const errors: unknown[] = [];
     for (const image of [...remove, ...dropped.map(({ name }) => name), ...untagged.flatMap(({ id }) => id ?? [])])
-      await runtime.removeImage({ image, command: [] });
+      await runtime.removeImage({ image, command: [] }).catch((error: unknown) => errors.push(error));
     await this.#collect(catalog, 0);
+    if (errors.length > 0) throw new AggregateError(errors, errors.map((error) => errorMessage(error)).join('; '));
+
     const after = await runtime.listImages();
     const gone = (of: (image: Image) => readonly string[]) =>
       before.flatMap(of).filter((value) => !after.flatMap(of).includes(value));
