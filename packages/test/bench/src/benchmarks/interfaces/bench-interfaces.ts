@@ -6,6 +6,8 @@ import { benchmark } from '../harness/benchmark.js';
 import { baselineOption, subjectsOf } from '../harness/builds.js';
 import type { Report } from '../harness/report.js';
 import { withLogDirectory } from '../node/sandboxed-node.js';
+import { commandScenarios } from './command-scenarios.js';
+import { measureCommands } from './measure-commands.js';
 import { measureInterfaces } from './measure-interfaces.js';
 import { measureNamespaceRestore } from './namespace-restore.js';
 import { scenarios } from './scenarios.js';
@@ -18,8 +20,8 @@ interface Flags {
 }
 
 export const benchInterfaces: Command = benchmark('interfaces', measure)
-  .description('Logs, exec, cp, port-forward, large volumes and images, a restore and the CLI, at two sizes; requires root')
-  .addOption(matchingOption([...Object.keys(scenarios), 'restore']))
+  .description('Logs, exec, cp, port-forward, large volumes and images, commands and the dashboard, at two sizes; requires root')
+  .addOption(matchingOption([...Object.keys(scenarios), ...Object.keys(commandScenarios), 'restore']))
   .option('--kubelet <path>', 'also measure this stock kubelet on containerd')
   .addOption(baselineOption())
   .addOption(roundsOption());
@@ -34,6 +36,12 @@ async function measure({ only, rounds, kubelet, baseline }: Flags, report: Repor
     await report.addTable(nodes, rounds, (node) =>
       withLogDirectory((folder) => callInMachine(module, measureInterfaces, { ...node, only: onNode, folder })),
     );
+  }
+
+  const onCluster = only.filter((name) => name in commandScenarios);
+  if (onCluster.length > 0) {
+    const commands = new URL('./measure-commands.js', import.meta.url);
+    await report.addTable(subjectsOf(), rounds, () => callInMachine(commands, measureCommands, onCluster));
   }
   if (only.includes('restore')) await report.addTable(subjectsOf(), rounds, measureNamespaceRestore);
 }

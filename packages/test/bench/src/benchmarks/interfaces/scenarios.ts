@@ -4,6 +4,7 @@ import { kinds } from '@flotilla/api';
 import { pushImage } from '@flotilla/images/testing';
 import { eventually } from '@flotilla/testing';
 import { Daemon } from '../../support/daemon.js';
+import type { TimedShell } from './timed-shell.js';
 import type { UserSession } from './user-session.js';
 
 /** @param scale 1 for the usual size, or 10 */
@@ -14,9 +15,9 @@ export const scenarios: Readonly<Record<string, Scenario>> = { cli, logs, follow
 const logLine = '10.0.0.1 - - GET /shop/items/1234 HTTP/1.1 200 5';
 const linesPerMegabyte = 20_000;
 /** A script that logs this many lines of 50 bytes, of which the last is `last`. */
-const writeLog = (lines: number): string => `yes '${logLine.padEnd(49, '0')}' | head -n ${lines - 1}; echo last`;
+export const writeLog = (lines: number): string => `yes '${logLine.padEnd(49, '0')}' | head -n ${lines - 1}; echo last`;
 
-function untilLogged(session: UserSession, pod: string): Promise<unknown> {
+export function untilLogged(session: TimedShell, pod: string): Promise<unknown> {
   return eventually('the log is written', async () => (await session.sh(`kubectl logs ${pod} --tail 1`)) === 'last', 120_000);
 }
 

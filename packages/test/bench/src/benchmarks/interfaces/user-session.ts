@@ -4,8 +4,9 @@ import { output } from '@flotilla/e2e/harness/command.js';
 import { eventually, flotillaBundle } from '@flotilla/testing';
 import type { PodPlace } from '../../comparisons/kubelets/pod-scenario.js';
 import { defer } from '../../support/cleanup.js';
-import { rssRiseBytes, treeCpuMs } from '../harness/process-usage.js';
+import { rssRiseBytes } from '../harness/process-usage.js';
 import { mebibyte } from '../harness/units.js';
+import { TimedShell } from './timed-shell.js';
 
 const namespace = 'default';
 const timeoutMs = 300_000;
@@ -17,21 +18,16 @@ interface PodOptions {
   readonly volume?: Omit<NonNullable<PodSpec['volumes']>[number], 'name'>;
 }
 
-/** A user's shell on a sandboxed node, in which `kubectl` and `flotilla` reach the cluster, and the figures measured in it. */
-export class UserSession {
-  readonly figures: Record<string, number> = {};
+/** A user's shell on a sandboxed node, and the pods that the user starts there. */
+export class UserSession extends TimedShell {
   readonly client: ApiClient;
   readonly place: PodPlace;
-  /** The working directory. */
-  readonly folder: string;
-  readonly #bundle: string;
   #pods = 0;
 
   private constructor(client: ApiClient, place: PodPlace, folder: string, bundle: string) {
+    super(folder, { FLOTILLA: bundle, KUBECONFIG: place.kubeconfig });
     this.client = client;
     this.place = place;
-    this.folder = folder;
-    this.#bundle = bundle;
   }
 
   static async open(client: ApiClient, place: PodPlace, folder: string, bundle = flotillaBundle): Promise<UserSession> {
@@ -40,15 +36,6 @@ export class UserSession {
     // This pulls the image, and fills the caches of both clients.
     await session.sh(`kubectl logs ${await session.startPod('echo')}; flotilla get pods; flotilla --help`);
     return session;
-  }
-
-  /** @returns the script's output, without the surrounding white space */
-  async sh(script: string): Promise<string> {
-    const programs = 'flotilla() { node "$FLOTILLA" "$@"; }';
-    const env = { FLOTILLA: this.#bundle, KUBECONFIG: this.place.kubeconfig, HOME: this.folder };
-    return (
-      await output('bash', ['-eo', 'pipefail', '-c', `${programs}; ${script}`], { env, cwd: this.folder, timeoutMs })
-    ).trim();
   }
 
   /**
@@ -76,26 +63,6 @@ export class UserSession {
     });
     await eventually(`${name} runs`, async () => (await pods.get(name, { namespace })).status?.phase === 'Running', timeoutMs);
     return name;
-  }
-
-  /** Records the time that `work` takes, and the CPU time of all processes of the machine meanwhile, clients included. It misses processes that nobody waits for, such as containerd's shims. */
-  async time(title: string, work: () => Promise<unknown>): Promise<void> {
-    const startCpuMs = treeCpuMs(1);
-    const startMs = performance.now();
-    await work();
-    this.figures[`${title}, s`] = (performance.now() - startMs) / 1_000;
-    this.figures[`${title}, CPU s`] = (treeCpuMs(1) - startCpuMs) / 1_000;
-  }
-
-  /**
-   * Times a script.
-   * @throws Error unless it prints `expected`, which shows that it has done all the work
-   */
-  timeScript(title: string, script: string, expected: number): Promise<void> {
-    return this.time(title, async () => {
-      const printed = await this.sh(script);
-      if (printed !== String(expected)) throw new Error(`"${script}" printed ${printed}, not ${expected}`);
-    });
   }
 
   /** Records how far the kubelet's memory rises during `work`. */
