@@ -303,6 +303,7 @@ export {
   mayRestart,
   restartAction,
 } from './pods/restart-rules.js';
+export { safeSysctls } from './pods/safe-sysctls.js';
 export { chargeQuotas, type QuotaRequest } from './quota/charge.js';
 export type { ClaimContext } from './quota/device-usage.js';
 export { type CountedObjects, recountQuota } from './quota/recount.js';

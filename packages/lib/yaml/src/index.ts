@@ -15,5 +15,5 @@ export {
   type ValuePath,
   type YamlDocument,
 } from './values.js';
-export { YamlError } from './yaml-error.js';
+export { lineAt, YamlError } from './yaml-error.js';
 export { decodeText, isDamagedOutsideComments } from './yaml-text.js';

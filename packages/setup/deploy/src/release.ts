@@ -43,6 +43,8 @@ export interface ReleaseOptions extends RunOptions, Input {
   readonly hasNewWorkloads?: boolean | undefined;
   /** The Git commit of the files. */
   readonly commit?: string | undefined;
+  /** Lines for the plan, about what the objects were made from. */
+  readonly notes?: readonly string[] | undefined;
   planImages(request: ImageRequest): Promise<ImagePlan>;
 }
 
@@ -208,7 +210,7 @@ async function planChange(session: Locked, found: Survey, images: ImagePlan, opt
   if (isWhole && !history.isReadable)
     unchecked.push('what has left the files, because you may not read the records of earlier releases');
   const title = history.isReadable ? `release ${history.nextNumber} of ${application.name}` : application.name;
-  printPlan(session, plan, { title, images: images.lines, rows, warnings: history.warnings, unchecked });
+  printPlan(session, plan, { title, images: images.lines, rows, notes: options.notes, warnings: history.warnings, unchecked });
   if (differs && skippedHooks.length > 0)
     session.print(`Skipped hooks: ${skippedHooks.map((hook) => describeHook(session.home, hook)).join(', ')}`);
   if (options.isDryRun) for (const line of restartLines(session, plan.steps)) session.print(line);

@@ -7,12 +7,15 @@ import { interruptible } from '../backup/signals.js';
 import { defineCommand } from '../command.js';
 import { terminalQuestions } from '../confirm.js';
 import { addManifestFlags, type ManifestFlags } from '../manifest-flags.js';
+import { addComposeFlags, type ComposeFlags, refuseComposeFlags } from './compose/flags.js';
+import { isComposeProject } from './compose/recognize.js';
 import { applicationNameOf, gitCommitOf } from './describe-files.js';
 import { addImageFlags, type ImageFlags, imagePlanner } from './images/index.js';
 import { readInput } from './read-input.js';
 
 type Flags = Omit<ManifestFlags, 'filename'> &
-  ImageFlags & {
+  ImageFlags &
+  ComposeFlags & {
     readonly filename?: readonly string[];
     readonly secret?: readonly string[];
     readonly dryRun?: boolean;
@@ -33,13 +36,14 @@ const repeated = (value: string, earlier: unknown) => [...(Array.isArray(earlier
 
 export const deploy = defineCommand<Flags>({
   name: 'deploy',
-  description: 'Release an application: check its manifests, load its images, apply them in order, and wait until it serves',
+  description: 'Release an application from its Compose file or its manifests, and wait until it serves',
   options(command) {
     addManifestFlags(command, { isOptional: true });
+    addComposeFlags(command);
     addImageFlags(command);
     const ofFiles = ['filename', 'recursive', 'secret', 'prune', 'newWorkloads', 'createNamespace'];
     command
-      .option('--app <name>', "the application (default: the directory's name)", checkApplicationName)
+      .option('--app <name>', 'the application (default: the name of the directory or Compose project)', checkApplicationName)
       // Not --env-file, which Node.js takes for its own flag wherever it is on the command line.
       .option('--secret <name=file>', 'release a .env file as the Secret of that name; repeatable', repeated)
       .option('--dry-run', 'print the plan, and change nothing')
@@ -116,7 +120,20 @@ async function workOf(flags: Flags): Promise<(options: SessionOptions) => Promis
     return (options) => removeApplication({ ...options, app, withData });
   }
   if (restarted !== undefined) return (options) => restart(options, restarted.join(','));
-  if (filename === undefined) throw new ConfigError('name the manifests with -f FILE or -f DIRECTORY');
+  if (filename === undefined) throw new ConfigError('name the files, as in -f compose.yaml or -f DIRECTORY');
+
+  const choices = {
+    prunes: flags.prune,
+    hasNewWorkloads: flags.newWorkloads,
+    createsNamespaces: flags.createNamespace,
+    keepsFailed,
+  };
+  if (isComposeProject(filename)) {
+    const { projectRelease } = await import('./compose/index.js');
+    const [work, commit] = await Promise.all([projectRelease({ ...flags, filename }), gitCommitOf(filename)]);
+    return (options) => work({ ...options, ...choices, commit });
+  }
+  refuseComposeFlags(flags);
 
   const planImages = imagePlanner(flags);
   const input = await readInput({ ...flags, filename });
@@ -124,15 +141,8 @@ async function workOf(flags: Flags): Promise<(options: SessionOptions) => Promis
   if (name === undefined && flags.prune)
     throw new ConfigError('--prune needs the name of the application; pass --app, or release one directory');
 
-  const choices = {
-    app: name,
-    prunes: flags.prune,
-    hasNewWorkloads: flags.newWorkloads,
-    createsNamespaces: flags.createNamespace,
-    keepsFailed,
-  };
   const commit = await gitCommitOf(filename);
-  return (options) => release({ ...options, ...input, ...choices, commit, planImages });
+  return (options) => release({ ...options, ...input, ...choices, app: name, commit, planImages });
 }
 
 function parseTimeout(text: string): number {

@@ -7,6 +7,7 @@ import { ConfigError } from '@flotilla/process';
 import { FileTooLargeError, fileLimits, readLimited } from '@flotilla/system';
 import { decodeText, isDamagedOutsideComments } from '@flotilla/yaml';
 import { printWarning } from '../manifest-flags.js';
+import { isComposeFile } from './compose/recognize.js';
 import { buildKustomization, kustomizationIn, partsOf } from './kustomization.js';
 import { otherFileKind } from './other-files.js';
 
@@ -36,10 +37,14 @@ export async function readInput(flags: Flags): Promise<Omit<Input, 'namespace'>>
     else printWarning(`skipping ${path}, which ${other}`);
   }
 
-  if (manifests.length === 0)
-    throw new ConfigError(
-      `there are no Kubernetes objects in ${flags.filename.join(', ')}; "applications/first-application.md" in the manual shows how to write them`,
-    );
+  if (manifests.length === 0) {
+    const composeFile = paths.find(isComposeFile);
+    const advice =
+      composeFile === undefined
+        ? '"applications/first-application.md" in the manual shows how to write them'
+        : `to release the Compose project, pass -f ${composeFile}`;
+    throw new ConfigError(`there are no Kubernetes objects in ${flags.filename.join(', ')}; ${advice}`);
+  }
   return { manifests, envSecrets };
 }
 
@@ -57,7 +62,7 @@ function kustomizationAt(path: string): string | undefined {
   return beside !== undefined && basename(beside) === basename(path) ? beside : undefined;
 }
 
-function readEnvSecret(argument: string): EnvSecret {
+export function readEnvSecret(argument: string): EnvSecret {
   const [, name, source] = /^([^=]+)=(.+)$/.exec(argument) ?? [];
   if (name === undefined || source === undefined)
     throw new ConfigError(

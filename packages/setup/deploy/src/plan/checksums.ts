@@ -2,6 +2,7 @@ import { createHmac } from 'node:crypto';
 import { type KubernetesObject, withSortedKeys } from '@flotilla/api';
 import type { Target } from '@flotilla/cluster';
 import { annotationOf, isJob, kindOf, type Named, podSpecOf, recordAt, shortName, textAt, withField } from '../objects.js';
+import { repeatsOnChange } from './prerequisites.js';
 import { referenceName, referencesOf } from './references.js';
 
 /**
@@ -29,7 +30,9 @@ export function namesReadBy(workload: Target): readonly string[] {
 
 /** Whether a workload of the release will carry the checksum of this Secret or ConfigMap. */
 export function isTracked(configuration: Named, targets: readonly Target[]): boolean {
-  const neighbours = targets.filter(({ namespace }) => namespace === configuration.namespace).filter((target) => !isJob(target));
+  const neighbours = targets
+    .filter(({ namespace }) => namespace === configuration.namespace)
+    .filter((target) => !isJob(target) || repeatsOnChange(target));
   return neighbours.some((target) => namesReadBy(target).includes(shortName(configuration)));
 }
 

@@ -7,6 +7,7 @@ import { ConfigError } from '@flotilla/base';
 import type { Target } from '@flotilla/cluster';
 import { annotationOf, imagesOf, isEntrance, isJob, isWorkload, kindOf, nameIn, selectsPodsOf, shortName } from '../objects.js';
 import { writableClaimsOf } from './claims.js';
+import { statedPrerequisites } from './prerequisites.js';
 import { changesObject, type Step } from './step.js';
 
 const runAnnotation = 'flotilla.local/run';
@@ -75,7 +76,7 @@ const isDeployment = (target: Target): boolean => kindOf(target) === 'Deployment
  */
 export function withJobsInOrder<T extends Target>(targets: readonly T[], isFirst: boolean): readonly T[] {
   const jobs = targets.filter(isJob);
-  for (const job of jobs.filter((one) => phaseOf(one, isFirst) === undefined)) {
+  for (const job of jobs.filter((one) => phaseOf(one, isFirst) === undefined && statedPrerequisites(one) === undefined)) {
     const deployment = targets.slice(0, targets.indexOf(job)).find((other) => isDeployment(other) && sharesImage(job, other));
     if (deployment !== undefined) throw ambiguousOrder(job, deployment);
   }
@@ -128,6 +129,7 @@ function ambiguousOrder(job: Target, deployment: Target): ConfigError {
 export function orderNote(home: string, failed: Target, skipped: readonly Step[]): string | undefined {
   const names = (steps: readonly Step[]) => steps.map((step) => nameIn(home, step)).join(', ');
   const name = nameIn(home, failed);
+  if (statedPrerequisites(failed) !== undefined) return undefined;
   if (!isJob(failed)) {
     const jobs = skipped.filter((step) => isJob(step) && changesObject(step));
     if (jobs.length === 0 || !isDeployment(failed)) return undefined;

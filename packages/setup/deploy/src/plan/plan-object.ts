@@ -19,8 +19,9 @@ import { changedPaths, changesRecord, changesUnder, describeChanges } from './ch
 import { checksumKeyAnnotation, isTracked, namesReadBy, withChecksums } from './checksums.js';
 import { type Checks, dryRun, dryRunCreation } from './dry-run.js';
 import { sharesImage } from './job-order.js';
+import { repeatsOnChange } from './prerequisites.js';
 import { withRecreateStrategy, withTcpProbe } from './safe-rollout.js';
-import type { Step, Wanted } from './step.js';
+import { changesObject, type Step, type Wanted } from './step.js';
 
 export function plainStep(target: Wanted, live: Persisted | undefined): Step {
   return {
@@ -93,7 +94,8 @@ export async function planJob(
   }
 
   const deployments = checks.targets.filter((other) => kindOf(other) === 'Deployment.apps' && sharesImage(written, other));
-  const shared = namesReadBy(written).filter((name) => deployments.some((other) => namesReadBy(other).includes(name)));
+  const counts = (name: string) => repeatsOnChange(written) || deployments.some((other) => namesReadBy(other).includes(name));
+  const shared = namesReadBy(written).filter(counts);
   const { object, ...checksums } = withChecksums(written, live, configuration, shared);
   const target = { ...written, object };
   if (live === undefined) return compare(checks, target, live);
@@ -110,6 +112,13 @@ export async function planJob(
 
   await dryRunCreation(checks.session, target);
   return { ...step, action: 'replace', details: [reason] };
+}
+
+/** Runs the Jobs again that ask for it, if the release changes anything. */
+export function withRepeatedJobs(steps: readonly Step[]): readonly Step[] {
+  if (!steps.some(changesObject)) return steps;
+  const repeats = (step: Step) => repeatsOnChange(step) && step.action !== 'create' && step.action !== 'replace';
+  return steps.map((step) => (repeats(step) ? { ...step, action: 'replace', details: ['runs with every change'] } : step));
 }
 
 function reasonToRunAgain(
@@ -179,7 +188,8 @@ async function compareDeployment(checks: Checks, written: Wanted, live: Persiste
 
   const details = [...step.details];
   if (hasAddedProbe(step.object) && !hasAddedProbe(live)) details.push(`adds a readiness probe for port ${probed?.port}`);
-  if (recreating !== undefined && step.changesTemplate) details.push('stops before it starts again, because of its claim');
+  if (step.changesTemplate && fieldAt(step.object, 'spec', 'strategy', 'type') === 'Recreate')
+    details.push(`stops before it starts again${recreating === undefined ? ', which interrupts it' : ', because of its claim'}`);
   return { ...step, details };
 }
 

@@ -20,7 +20,8 @@ import { checkDependencies } from './dependencies.js';
 import type { Checks } from './dry-run.js';
 import { foreignFields } from './foreign-fields.js';
 import { memoryLimitProblems } from './memory-limits.js';
-import { plainStep, planConfiguration, planJob, planOther, planSnapshot } from './plan-object.js';
+import { plainStep, planConfiguration, planJob, planOther, planSnapshot, withRepeatedJobs } from './plan-object.js';
+import { prerequisiteProblems } from './prerequisites.js';
 import { checkRivals, type Surroundings } from './rivals.js';
 import { checkRouting } from './routing.js';
 import type { Plan, Step, Wanted } from './step.js';
@@ -50,7 +51,12 @@ export async function planRelease(session: Session, targets: readonly Wanted[], 
     checkRivals(session, accepted, surroundings),
     ...accepted.map((step) => haltProblems(checks, step)),
   ]);
-  const problems = [...rejected.values(), ...accepted.flatMap(memoryLimitProblems), ...found.flat()];
+  const problems = [
+    ...rejected.values(),
+    ...accepted.flatMap(memoryLimitProblems),
+    ...prerequisiteProblems(targets, surroundings.isWhole),
+    ...found.flat(),
+  ];
   if (problems.length > 0) throw new ConfigError(['nothing was changed:', ...distinct(problems)].join('\n  '));
 
   const { warnings, unchecked, hidden } = checks;
@@ -62,7 +68,7 @@ export async function planRelease(session: Session, targets: readonly Wanted[], 
   const custom = steps.filter((step) => isCustom(step) && step.action !== 'keep').map((step) => nameIn(session.home, step));
   if (custom.length > 0) unchecked.push(`whether these become ready: ${custom.join(', ')}`);
   if (hidden.length > 0) unchecked.push(`${distinct(hidden).join(', ')}, which you may not read`);
-  return { steps, warnings: distinct(warnings), unchecked: distinct(unchecked) };
+  return { steps: withRepeatedJobs(steps), warnings: distinct(warnings), unchecked: distinct(unchecked) };
 }
 
 /**

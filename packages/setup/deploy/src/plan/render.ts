@@ -17,11 +17,17 @@ interface Extras {
   /** What will be loaded, one line each. */
   readonly images?: readonly string[];
   readonly rows: readonly Row[];
+  /** Lines that follow the table as they are. */
+  readonly notes?: readonly string[] | undefined;
   readonly warnings: readonly string[];
   readonly unchecked?: readonly string[];
 }
 
-export function printPlan(session: Session, plan: Plan, { title, images = [], rows, warnings, unchecked = [] }: Extras): void {
+export function printPlan(
+  session: Session,
+  plan: Plan,
+  { title, images = [], rows, notes = [], warnings, unchecked = [] }: Extras,
+): void {
   const { home, redactor } = session;
   const { steps } = plan;
   const active = steps.filter(({ action }) => action !== 'keep');
@@ -37,6 +43,7 @@ export function printPlan(session: Session, plan: Plan, { title, images = [], ro
 
   const printed = [
     ...(all.length === 0 ? [`Nothing to change in namespace ${home}.`] : [`Plan for ${title} in namespace ${home}:`, ...lines]),
+    ...notes,
     ...[...warnings, ...plan.warnings].map((warning) => `Warning: ${redactor.message(warning)}`),
     ...[...session.unlocked, ...unchecked, ...plan.unchecked].map((subject) => `Not checked: ${subject}`),
   ];

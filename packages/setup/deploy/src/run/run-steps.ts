@@ -1,5 +1,6 @@
 import type { Persisted } from '@flotilla/api';
-import { isJob, isWorkload, kindOf, nameIn } from '../objects.js';
+import { findSame, isJob, isWorkload, kindOf, nameIn, shortName } from '../objects.js';
+import { statedPrerequisites } from '../plan/prerequisites.js';
 import type { Step } from '../plan/step.js';
 import { type Live, outlasting, type Session } from '../session.js';
 import { type Awaited, waitUntilReady } from '../wait/wait.js';
@@ -47,10 +48,17 @@ export async function runSteps(
   };
 
   let workloads: Awaited[] = [];
+  const awaitEarlier = async (awaited: readonly Awaited[]) => {
+    await waitUntilReady(session, awaited, written.size > 0);
+    const ready = awaited.filter(({ needsOnlyStart }) => !needsOnlyStart);
+    workloads = workloads.map((workload) => (findSame(ready, workload) ? { ...workload, hasNewPods: false } : workload));
+  };
+
   for (const step of steps) {
-    if (isJob(step) && ['create', 'replace', 'await'].includes(step.action)) {
-      await waitUntilReady(session, workloads, written.size > 0);
-      workloads = workloads.map((workload) => ({ ...workload, hasNewPods: false }));
+    const runs = isJob(step) && ['create', 'replace', 'await'].includes(step.action);
+    const stated = awaitedBy(step, workloads);
+    if (runs || step.action !== 'keep') await awaitEarlier(stated ?? (runs ? workloads : []));
+    if (runs) {
       await runJob(step);
       continue;
     }
@@ -68,6 +76,15 @@ export async function runSteps(
       session.print(`${nameIn(session.home, step)} ${step.action === 'create' ? 'created' : 'updated'}`);
   }
   await waitUntilReady(session, workloads, written.size > 0);
+}
+
+/** Those of the earlier workloads that a step names. The earlier Jobs have ended anyway. */
+function awaitedBy(step: Step, earlier: readonly Awaited[]): readonly Awaited[] | undefined {
+  return statedPrerequisites(step)?.flatMap(({ name, needsOnlyStart }) => {
+    const workload = earlier.find((other) => other.namespace === step.namespace && shortName(other) === name);
+    if (workload === undefined) return [];
+    return needsOnlyStart ? { ...workload, needsOnlyStart, hasNewPods: false } : workload;
+  });
 }
 
 /** @param removed receives each object as soon as its deletion begins */

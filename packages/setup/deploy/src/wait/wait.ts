@@ -22,6 +22,8 @@ export interface Awaited extends Subject {
   readonly stored: Persisted;
   /** The object before the release. */
   readonly live?: Persisted | undefined;
+  /** Ends the wait as soon as one of its new pods runs. */
+  readonly needsOnlyStart?: boolean;
 }
 
 interface Watch {
@@ -96,11 +98,12 @@ async function poll(session: Session, watches: readonly Watch[]): Promise<undefi
     }
 
     const isOtherStarting = starting.some((other) => other.watch !== watch);
-    const state = watch.judge.assess(observation, now, isOtherStarting);
+    const hasStarted = watch.subject.needsOnlyStart && observation.pods?.some(({ status }) => status?.phase === 'Running');
+    const state = hasStarted ? 'ready' : watch.judge.assess(observation, now, isOtherStarting);
     watch.isReady = state === 'ready';
     if (state === 'ready') watch.problems = [];
     else await checkProblems(session, watch, observation, now, state === 'failed');
-    printProgress(session, watch, observation, now);
+    if (!hasStarted) printProgress(session, watch, observation, now);
   }
   return undefined;
 }

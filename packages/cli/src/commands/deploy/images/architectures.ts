@@ -2,7 +2,7 @@ import { hardEffects, type KubernetesObject, matchesRequiredNodes, type Node, un
 import { ConfigError } from '@flotilla/base';
 import { workloadSpecOf } from './workloads.js';
 
-function architectureOf({ metadata, status }: Node): string | undefined {
+export function architectureOf({ metadata, status }: Node): string | undefined {
   return status?.nodeInfo?.architecture || metadata.labels?.['kubernetes.io/arch'];
 }
 

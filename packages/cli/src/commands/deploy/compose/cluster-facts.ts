@@ -1,0 +1,59 @@
+import { acmeNames, composeNames, hasReason, ignoreNotFound, type Node, readJson, resourceTypes } from '@flotilla/api';
+import { ConfigError } from '@flotilla/base';
+import type { ApiClient } from '@flotilla/client';
+import { type ComposeFacts, type ComposeMemory, memoryKey, memoryName } from '@flotilla/deploy';
+import { architectureOf } from '../images/architectures.js';
+import { clusterImages } from '../images/cluster-images.js';
+
+export interface ClusterFacts extends Pick<ComposeFacts, 'memory' | 'claims' | 'issuesCertificates' | 'architecture'> {
+  /** False only if the nodes could be listed, and none has what a Compose service needs. */
+  readonly mayRunServices: boolean;
+}
+
+/** @throws ConfigError if the user may not use the namespace */
+export async function readClusterFacts(
+  client: ApiClient,
+  namespace: string,
+  application: string,
+  signal: AbortSignal,
+): Promise<ClusterFacts> {
+  const configMaps = client.resource(resourceTypes.configMaps);
+  const [stored, claims, nodes, issuesCertificates] = await Promise.all([
+    configMaps.get(memoryName(application), { namespace, signal }).catch(ignoreNotFound),
+    client.resource(resourceTypes.persistentVolumeClaims).list({ namespace, signal }),
+    clusterImages(client, signal).nodes(),
+    configMaps.get(acmeNames.settings, { namespace: acmeNames.namespace, signal }).then(
+      ({ data }) => data?.['acceptTerms'] === 'true',
+      // Who may not see the setting asks for a certificate: without an issuer, the site is still served over HTTP.
+      (error: unknown) => hasReason(error, 'Forbidden') || (ignoreNotFound(error) ?? false),
+    ),
+  ]).catch((error: unknown) => {
+    if (!hasReason(error, 'Forbidden')) throw error;
+    throw new ConfigError(`you may not release into the namespace ${namespace}; name yours with -n`, { cause: error });
+  });
+
+  const { value } = readJson(stored?.data?.[memoryKey] ?? '{}');
+  if (typeof value !== 'object' || value === null)
+    throw new ConfigError(
+      `the ConfigMap ${namespace}/${memoryName(application)} is not as a release has left it; delete it, and pass all flags again`,
+    );
+  const memory: ComposeMemory = value;
+
+  const able = nodes?.filter(({ metadata }) => metadata.labels?.[composeNames.nodeLabel] === 'true');
+  const sizes = claims.items.map(({ metadata, spec }) => [metadata.name, String(spec?.resources?.requests?.['storage'] ?? 0)]);
+  return {
+    memory,
+    claims: Object.fromEntries(sizes),
+    issuesCertificates,
+    architecture: chooseArchitecture(able ?? [], memory.architecture),
+    mayRunServices: able?.length !== 0,
+  };
+}
+
+/** That of most nodes. The earlier choice stays while a node has it, because claims tie pods to their nodes. */
+function chooseArchitecture(nodes: readonly Node[], earlier: string | undefined): string | undefined {
+  const open = nodes.filter(({ spec }) => !spec?.taints?.some(({ key }) => key.startsWith('node-role.kubernetes.io/')));
+  const groups = Map.groupBy(open.length > 0 ? open : nodes, architectureOf);
+  if (groups.size === 0 || (earlier !== undefined && groups.has(earlier))) return earlier;
+  return [...groups].sort(([, a], [, b]) => b.length - a.length)[0]?.[0];
+}

@@ -1,0 +1,82 @@
+import { ConfigError } from '@flotilla/base';
+import { withProgress } from '@flotilla/process';
+import { failureDetail, followProgram, ProgramError, type ProgramOutput, runProgram } from '@flotilla/system';
+
+/** Homebrew and conda-forge install Compose under its own name, where Docker does not look for plugins. */
+const programs = [['docker', 'compose'], ['docker-compose']];
+const oldestVersion = '2.26';
+/** `include` may have to clone a repository. */
+const configTimeoutMs = 120_000;
+/** A compiler can be silent for long. */
+const silenceMsMax = 60 * 60_000;
+const quotedLinesMax = 30;
+
+/** Docker Compose, with the flags that select one project. */
+export class ComposeProgram {
+  readonly #command: readonly string[];
+
+  private constructor(command: readonly string[]) {
+    this.#command = command;
+  }
+
+  /** @throws ConfigError if it is not installed */
+  static async find(flags: readonly string[]): Promise<ComposeProgram> {
+    let found = 'it is not installed';
+    for (const program of programs) {
+      const output = await runProgram([...program, 'version', '--short']).catch((error: unknown) => {
+        if (!(error instanceof ProgramError)) throw error;
+      });
+      const version = output?.stdout.trim().replace(/^v/, '');
+      if (version === undefined) continue;
+      if (version.localeCompare(oldestVersion, 'en', { numeric: true }) >= 0) return new ComposeProgram([...program, ...flags]);
+      found = `"${program.join(' ')}" is ${version}`;
+    }
+    throw new ConfigError(
+      `a Compose file needs Docker Compose ${oldestVersion} or newer, which reads it and builds its images, but ${found}; see https://docs.docker.com/compose/install/`,
+    );
+  }
+
+  /**
+   * @param override the text of one more file
+   * @throws ConfigError
+   */
+  async config(format: 'json' | 'yaml', override?: string): Promise<ProgramOutput> {
+    const command = [...this.#command, ...(override === undefined ? [] : ['-f', '-']), 'config', '--format', format];
+    return runProgram(command, { input: override, timeoutMs: configTimeoutMs }).catch((error: unknown) => {
+      const lines = failureDetail(error).split('\n');
+      throw new ConfigError(
+        `Docker Compose rejects the project: ${lines.filter((line) => !line.includes('level=warning')).join('\n  ')}`,
+      );
+    });
+  }
+
+  /** @throws ConfigError with the end of the output */
+  async run(
+    verb: 'build' | 'pull',
+    services: readonly string[],
+    signal: AbortSignal,
+    env: NodeJS.ProcessEnv = {},
+  ): Promise<void> {
+    const lines: string[] = [];
+    const onLine = (line: string) => {
+      if (line.trim() !== '' && lines.push(line) > quotedLinesMax) lines.shift();
+    };
+    const command = [...this.#command, '--progress', 'plain', verb, '--', ...services];
+    // SIGTERM, because Docker passes that on to its plugin.
+    const options = {
+      env: { ...process.env, ...env },
+      signal,
+      killSignal: 'SIGTERM',
+      idleTimeoutMs: silenceMsMax,
+      onLine,
+    } as const;
+    const title = `${verb === 'build' ? 'Building' : 'Pulling'} ${services.join(', ')}`;
+    await withProgress(() => title, followProgram(command, options)).catch((error: unknown) => {
+      if (!(error instanceof ProgramError)) throw error;
+      const output = lines.length > 0 ? lines : [failureDetail(error)];
+      throw new ConfigError(
+        [`nothing was changed, because "docker compose ${verb} ${services.join(' ')}" failed:`, ...output].join('\n  '),
+      );
+    });
+  }
+}

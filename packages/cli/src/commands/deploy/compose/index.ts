@@ -1,0 +1,129 @@
+import { ConfigError } from '@flotilla/base';
+import {
+  type ComposeFacts,
+  type HostPath,
+  parseChoices,
+  type ReleaseOptions,
+  release,
+  toLabel,
+  translate,
+} from '@flotilla/deploy';
+import { failureDetail, ProgramError } from '@flotilla/system';
+import { printWarning } from '../../manifest-flags.js';
+import { clusterImages } from '../images/cluster-images.js';
+import { parseAnswers } from '../images/flags.js';
+import { type ImageFlags, imagePlanner } from '../images/index.js';
+import { readEnvSecret } from '../read-input.js';
+import { readClusterFacts } from './cluster-facts.js';
+import type { ComposeFlags } from './flags.js';
+import { readHostPath } from './host-paths.js';
+import { findLocalVolumes } from './local-volumes.js';
+import { objectsText } from './print-objects.js';
+import { refuseProblems } from './problems.js';
+import { prepareImages } from './project-images.js';
+import { type LoadedProject, type ProjectFlags, readProject } from './read-project.js';
+
+type Flags = ProjectFlags & ComposeFlags & ImageFlags & { readonly dryRun?: boolean; readonly secret?: readonly string[] };
+type Options = Omit<ReleaseOptions, 'manifests' | 'envSecrets' | 'planImages'>;
+
+/**
+ * Reads a Compose project.
+ * @returns the function that builds and releases it
+ * @throws ConfigError
+ */
+export async function projectRelease(flags: Flags): Promise<(options: Options) => Promise<boolean>> {
+  if (flags.output !== undefined && !flags.dryRun)
+    throw new ConfigError('--output prints the objects of a dry run; add --dry-run');
+  const choices = parseChoices(flags);
+  const answers = parseAnswers(flags);
+  const envSecrets = (flags.secret ?? []).map(readEnvSecret);
+  const loaded = await readProject(flags);
+  for (const warning of loaded.warnings) printWarning(warning);
+
+  return async (options) => {
+    const { client, signal, isDryRun } = options;
+    const { project, files } = loaded;
+    const { notes: earlyNotes, ...facts } = await gatherFacts(loaded, choices, options);
+
+    // A build takes minutes, so whatever is wrong without the images comes first.
+    const { problems } = translate(project, facts);
+    const certain = problems.filter(({ kind }) => kind !== 'image');
+    if (!isDryRun) refuseProblems(certain, files);
+
+    const { architecture, memory, application, namespace } = facts;
+    const catalog = await clusterImages(client, signal).catalog();
+    const prepared = await prepareImages(loaded, { isDryRun, architecture, remembered: memory.images, catalog, answers, signal });
+    const translation = translate(project, { ...facts, images: prepared.images });
+    refuseProblems(translation.problems, files);
+
+    const notes = [...translation.notes, ...earlyNotes, ...prepared.notes];
+    if (flags.output !== undefined) {
+      for (const note of notes) options.printError(note);
+      options.print(objectsText(translation.objects));
+      return true;
+    }
+
+    // What Compose has just built is the release, whatever its name suggests.
+    const ownBuilds = prepared.builds.filter((reference) => !answers.has(reference)).map((reference) => `${reference}=build`);
+    return release({
+      ...options,
+      app: application,
+      namespace,
+      createsNamespaces: options.createsNamespaces || options.namespace === undefined,
+      manifests: translation.objects.map((object) => ({ object, source: files[0]?.path ?? '' })),
+      envSecrets,
+      notes,
+      planImages: imagePlanner({ imageFrom: [...(flags.imageFrom ?? []), ...ownBuilds] }),
+    });
+  };
+}
+
+/** Everything but the images. */
+async function gatherFacts(
+  { project, files, directory, unset, variables }: LoadedProject,
+  flags: ComposeFacts['flags'],
+  { client, signal, isDryRun, namespace: given }: Options,
+): Promise<ComposeFacts & { readonly notes: readonly string[] }> {
+  const application = toLabel(project.name);
+  const namespace = given ?? application;
+  if (given === undefined && application.startsWith('kube-'))
+    throw new ConfigError(
+      `the namespace ${application} would be mistaken for the cluster's own; name the project with --app, or pass -n`,
+    );
+
+  const notes: string[] = [];
+  const doubt = (subject: string, advice: string) => {
+    if (!isDryRun) throw new ConfigError(`cannot check ${subject}; ${advice}`);
+    notes.push(`Not checked: ${subject}`);
+  };
+  const [{ mayRunServices, architecture, ...cluster }, volumes] = await Promise.all([
+    readClusterFacts(client, namespace, application, signal),
+    findLocalVolumes(project.name, signal).catch((error: unknown) => {
+      if (!(error instanceof ProgramError)) throw error;
+      doubt(`whether this machine's Docker has data of the project (${failureDetail(error).split('\n')[0]})`, 'start Docker');
+    }),
+  ]);
+  if (!mayRunServices) {
+    const problem = 'no node can run a Compose service, which needs Flotilla 0.10 or newer with its built-in runtime';
+    if (!isDryRun) throw new ConfigError(`${problem}; upgrade the cluster, or see setup/runtimes.md in the manual`);
+    notes.push(`Warning: ${problem}`);
+  }
+
+  const paths = new Map<string, HostPath>();
+  const hasBuilds = Object.values(project.services).some(({ build }) => build !== undefined);
+  return {
+    ...cluster,
+    application,
+    namespace,
+    flags,
+    directory,
+    text: files.map(({ text }) => text).join('\n'),
+    unset,
+    variables,
+    readHostPath: (path) => paths.getOrInsertComputed(path, readHostPath),
+    localVolumes: [...(volumes?.keys() ?? [])],
+    images: {},
+    architecture: hasBuilds ? architecture : undefined,
+    notes,
+  };
+}

@@ -1,0 +1,99 @@
+/** What the owner decides beside the Compose file's own keys: by flags, by `x-flotilla`, or by the flags of an earlier release. */
+
+import { isRecord } from '@flotilla/api';
+import { ConfigError } from '@flotilla/base';
+import type { Memory } from './facts.js';
+import type { KeyPath, Report } from './report.js';
+
+const mountChoices = ['empty', 'copy', 'files', 'none'] as const;
+export type MountChoice = (typeof mountChoices)[number];
+
+export interface Choices {
+  /** By service, each as `[PORT=]HOST[/PATH]`. */
+  readonly sites: Readonly<Record<string, readonly string[]>>;
+  /** The container ports to publish, by service. */
+  readonly published: Readonly<Record<string, readonly string[]>>;
+  /** By the name of a volume, the path of a directory, or `SERVICE:PATH`. */
+  readonly mounts: Readonly<Record<string, MountChoice>>;
+  /** The variables that may be unset. */
+  readonly unset: readonly string[];
+}
+
+export type ChoiceFlags = {
+  readonly site?: readonly string[];
+  readonly publish?: readonly string[];
+  readonly mount?: readonly string[];
+  readonly allowUnset?: readonly string[];
+};
+
+/** @throws ConfigError */
+export function parseChoices({ site = [], publish = [], mount = [], allowUnset = [] }: ChoiceFlags): Choices {
+  const sites = new Map<string, string[]>();
+  for (const text of site) {
+    const [, service, port, host] = /^([^:=]+)(?::(\d+))?=(.*)$/.exec(text) ?? [];
+    if (service === undefined) throw new ConfigError(`--site ${text}: want SERVICE[:PORT]=HOST, as in web=shop.example.com`);
+    const list = sites.getOrInsert(service, []);
+    if (host) list.push(port === undefined ? host : `${port}=${host}`);
+  }
+
+  const published = new Map<string, string[]>();
+  for (const text of publish) {
+    const [, service, port] = /^([^:]+):(\d*)$/.exec(text) ?? [];
+    if (service === undefined)
+      throw new ConfigError(`--publish ${text}: want SERVICE:PORT with the container's port, as in git:22`);
+    const list = published.getOrInsert(service, []);
+    if (port) list.push(port);
+  }
+
+  const mounts = mount.map((text) => {
+    const [, subject, word] = /^(.+)=(.*)$/.exec(text) ?? [];
+    const choice = mountChoices.find((each) => each === word);
+    if (subject === undefined || choice === undefined)
+      throw new ConfigError(`--mount ${text}: want NAME=CHOICE, where CHOICE is one of ${mountChoices.join(', ')}`);
+    return [subject.replace(/(?<=.)\/+$/, ''), choice] as const;
+  });
+
+  const unset = allowUnset.flatMap((names) => names.split(','));
+  return {
+    sites: Object.fromEntries(sites),
+    published: Object.fromEntries(published),
+    mounts: Object.fromEntries(mounts),
+    unset,
+  };
+}
+
+/** A flag that is left out keeps its earlier value. */
+export function withRemembered(flags: Choices, memory: Memory): Choices {
+  return {
+    sites: { ...memory.sites, ...flags.sites },
+    published: { ...memory.published, ...flags.published },
+    mounts: { ...memory.mounts, ...flags.mounts },
+    unset: [...(memory.unset ?? []), ...flags.unset],
+  };
+}
+
+/**
+ * Reads an `x-flotilla` key, which Compose does not check.
+ * @returns each field as a list of texts
+ */
+export function readExtension<Field extends string>(
+  value: unknown,
+  fields: readonly Field[],
+  owner: KeyPath,
+  report: Report,
+): Partial<Record<Field, readonly string[]>> {
+  const path = [...owner, 'x-flotilla'];
+  const known = fields.length === 0 ? 'it belongs into a service or a volume' : `it takes ${fields.join(', ')}`;
+  if (value === undefined) return {};
+  if (!isRecord(value)) return report.refuse(path, `must be a mapping; ${known}`) ?? {};
+
+  const result: Partial<Record<Field, readonly string[]>> = {};
+  for (const [key, content] of Object.entries(value)) {
+    const field = fields.find((each) => each === key);
+    const items = [content ?? []].flat();
+    if (field === undefined) report.refuse([...path, key], `is no key of x-flotilla; ${known}`);
+    else if (items.some((item) => typeof item === 'object')) report.refuse([...path, key], 'must be a value or a list of values');
+    else result[field] = items.map(String).filter((item) => item !== '');
+  }
+  return result;
+}

@@ -1,0 +1,69 @@
+import type { Choices } from './choices.js';
+import type { Healthcheck } from './model.js';
+
+/** What a release needs to know of an image. */
+export interface ImageFacts {
+  /** As the file names it. */
+  readonly reference: string;
+  /** Its digest in a registry, so that the nodes run the image that these facts describe. A build has none. */
+  readonly digest?: string | undefined;
+  readonly created?: string | undefined;
+  readonly volumes: readonly string[];
+  /** Such as `80/tcp`. */
+  readonly ports: readonly string[];
+  readonly cmd: readonly string[];
+  readonly healthcheck?: Healthcheck | undefined;
+}
+
+export interface HostFile {
+  /** Relative to the mounted directory, or empty for a mounted file. */
+  readonly path: string;
+  readonly content: Uint8Array;
+  readonly isExecutable: boolean;
+}
+
+/** What the user's machine has at a path that a project mounts. */
+export interface HostPath {
+  readonly kind: 'missing' | 'file' | 'directory';
+  readonly files: readonly HostFile[];
+  /** Why its files cannot travel with a release. Completes "PATH …". */
+  readonly obstacle?: string | undefined;
+}
+
+/** What one release leaves for the next, in a ConfigMap. */
+export interface Memory extends Partial<Choices> {
+  /** By service. */
+  readonly images?: Readonly<Record<string, ImageFacts>>;
+  /** The claim that each `SERVICE:PATH` mounts. */
+  readonly claims?: Readonly<Record<string, string>>;
+  /** The CPU architecture of the builds. */
+  readonly architecture?: string | undefined;
+}
+
+/** Everything outside the model on which its translation depends. */
+export interface Facts {
+  readonly application: string;
+  readonly namespace: string;
+  readonly flags: Choices;
+  readonly memory: Memory;
+
+  /** The directory of the first file. */
+  readonly directory: string;
+  /** The text of the files. */
+  readonly text: string;
+  /** The variables that the files use, and that are not set. */
+  readonly unset: readonly string[];
+  /** The variables from which `secrets` and `configs` take their content. */
+  readonly variables: Readonly<Record<string, string>>;
+  readHostPath(path: string): HostPath;
+  /** The volumes that the local engine has for the project: by name, and the anonymous ones as `SERVICE:PATH`. */
+  readonly localVolumes: readonly string[];
+
+  /** By service. An image is missing if it has not been built or pulled yet. */
+  readonly images: Readonly<Record<string, ImageFacts>>;
+  /** The CPU architecture for which the images are built, if the nodes are known. */
+  readonly architecture: string | undefined;
+  /** The size of each claim of the namespace. */
+  readonly claims: Readonly<Record<string, string>>;
+  readonly issuesCertificates: boolean;
+}

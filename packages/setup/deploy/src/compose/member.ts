@@ -1,0 +1,90 @@
+import { type Choices, readExtension } from './choices.js';
+import type { Facts, ImageFacts } from './facts.js';
+import { imageNameOf, type Project, type Service } from './model.js';
+import { toLabel } from './names.js';
+import type { KeyPath, Report } from './report.js';
+
+/** What all parts of one translation share. */
+export interface Context {
+  readonly project: Project;
+  readonly facts: Facts;
+  /** The flags, and those of earlier releases. */
+  readonly choices: Choices;
+  readonly report: Report;
+}
+
+/** A service of the project, with what the owner has decided about it. */
+export interface Member {
+  /** As in the file. */
+  readonly name: string;
+  /** The name of its objects. */
+  readonly label: string;
+  readonly path: KeyPath;
+  readonly service: Service;
+  readonly imageName: string;
+  readonly image: ImageFacts | undefined;
+  readonly replicas: number;
+  readonly isJob: boolean;
+  /** Each as `[PORT=]HOST[/PATH]`. */
+  readonly sites: readonly string[];
+  /** Container ports. */
+  readonly published: readonly string[];
+}
+
+export function membersOf(context: Context): readonly Member[] {
+  const { project, facts, report } = context;
+  const members = Object.entries(project.services).map(([name, service]) => memberOf(context, name, service));
+
+  for (const [label, [first, ...others]] of Map.groupBy(members, (member) => member.label))
+    for (const { path } of others) report.refuse(path, `would have the name ${label}, as ${first?.name} has; rename one of them`);
+
+  const flagged = { '--site': facts.flags.sites, '--publish': facts.flags.published };
+  const names = Object.keys(project.services);
+  for (const [flag, byService] of Object.entries(flagged))
+    for (const name of Object.keys(byService).filter((one) => !names.includes(one)))
+      report.refuse([], `${flag}: the project has no service ${name}; it has ${names.join(', ')}`);
+  return members;
+}
+
+function memberOf({ project, facts, choices, report }: Context, name: string, service: Service): Member {
+  const path = ['services', name];
+  const extension = readExtension(service['x-flotilla'], ['site', 'publish', 'job'], path, report);
+  const sites = ownValue(choices.sites, name) ?? extension.site ?? [];
+  const published = ownValue(choices.published, name) ?? extension.publish ?? [];
+
+  const [stated] = extension.job ?? [];
+  if (stated !== undefined && stated !== 'true' && stated !== 'false')
+    report.refuse([...path, 'x-flotilla', 'job'], 'must be true or false');
+  const isAwaited = Object.values(project.services).some(
+    (other) => ownValue(other.depends_on ?? {}, name)?.condition === 'service_completed_successfully',
+  );
+  const isJob = isAwaited || (stated === undefined ? sites.length === 0 && runsOnce(service) : stated === 'true');
+  if (isJob && sites.length + published.length > 0) report.refuse(path, 'runs to completion, so it cannot be published');
+  if (isAwaited && stated === 'false')
+    report.refuse([...path, 'x-flotilla', 'job'], 'cannot be false, because another service waits for it to complete');
+
+  return {
+    name,
+    label: toLabel(name),
+    path,
+    service,
+    imageName: imageNameOf(project, name),
+    image: ownValue(facts.images, name),
+    replicas: service.deploy?.replicas ?? service.scale ?? 1,
+    isJob,
+    sites,
+    published,
+  };
+}
+
+/** A server often lacks `restart` too, so only a stated "no" counts. */
+function runsOnce({ restart, deploy, ports = [], expose = [], healthcheck }: Service): boolean {
+  const neverRestarts = restart === 'no' || deploy?.restart_policy?.condition === 'none';
+  const hasCheck = healthcheck !== undefined && healthcheck.disable !== true;
+  return neverRestarts && ports.length + expose.length === 0 && !hasCheck;
+}
+
+/** A service or volume may be called `constructor`. */
+export function ownValue<T>(record: Readonly<Record<string, T>>, key: string): T | undefined {
+  return Object.hasOwn(record, key) ? record[key] : undefined;
+}

@@ -1,0 +1,108 @@
+/** Names and networks: a Service and a NetworkPolicy for each service. */
+
+import { composeNames, type KubernetesObject } from '@flotilla/api';
+import { manifest } from './manifest.js';
+import type { Context, Member } from './member.js';
+import { type ContainerPort, portsInFile, portsOfImage, type Site } from './ports.js';
+
+/** The Service leads to all ports, so its list is only for the reader. */
+const listedPortsMax = 20;
+/** A Service with a cluster IP needs one port. */
+const placeholderPort = { name: 'none', port: 9 };
+
+const inSystemNamespace = (matchLabels: Readonly<Record<string, string>>) => ({
+  namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'kube-system' } },
+  podSelector: { matchLabels },
+});
+const gateway = inSystemNamespace({ 'app.kubernetes.io/name': 'gateway' });
+const dnsRule = {
+  to: [inSystemNamespace({ 'k8s-app': 'kube-dns' })],
+  ports: ['UDP', 'TCP'].map((protocol) => ({ port: 53, protocol })),
+};
+
+export function selectorOf({ label }: Member): Record<string, string> {
+  return { [composeNames.serviceLabel]: label };
+}
+
+function networksOf({ service: { networks = {}, network_mode: mode } }: Member): readonly string[] {
+  if (mode === 'none') return [];
+  // Docker's default bridge cannot be the name of a project's network.
+  return mode === undefined ? Object.keys(networks) : ['(bridge)'];
+}
+
+function peersOf(member: Member, members: readonly Member[]): readonly Member[] {
+  const own = networksOf(member);
+  return members.filter((other) => networksOf(other).some((network) => own.includes(network)));
+}
+
+/** Every name under which Docker resolves a service. */
+export function namesOf({ name, service }: Member, members: readonly Member[]): readonly string[] {
+  const aliases = Object.values(service.networks ?? {}).flatMap((network) => network?.aliases ?? []);
+  const links = members.flatMap((other) => other.service.links ?? []).map((link) => link.split(':'));
+  const linked = links.flatMap(([target, alias]) => (target === name ? (alias ?? []) : []));
+  const names = [name, service.container_name, service.hostname, ...aliases, ...linked].flatMap(
+    (one) => one?.toLowerCase() || [],
+  );
+  return [...new Set(names)].filter((one) => one !== 'localhost');
+}
+
+/** A name has one meaning in a namespace, where Docker gives it one in each network. */
+export function checkNames({ report }: Context, members: readonly Member[]): void {
+  const claims = members.flatMap((member) =>
+    [...new Set([member.label, ...namesOf(member, members)])].map((name) => ({ name, member })),
+  );
+  for (const [name, group] of Map.groupBy(claims, (claim) => claim.name)) {
+    const owners = group.map(({ member }) => member).filter(({ isJob }) => !isJob);
+    const [first, second] = owners;
+    if (first === undefined || second === undefined || first.label === second.label) continue;
+
+    const haveSameNetworks = new Set(owners.map((owner) => networksOf(owner).toSorted().join())).size === 1;
+    if (haveSameNetworks && owners.every(({ label }) => label !== name)) continue;
+    report.refuse(second.path, `has the name ${name}, as ${first.name} has; give one of them another name or alias`, name);
+  }
+}
+
+export function namedPort({ port, protocol }: ContainerPort): ContainerPort & { readonly name: string } {
+  return { name: `${protocol.toLowerCase()}-${port}`, port, protocol };
+}
+
+export function serviceOf(member: Member, members: readonly Member[], sites: readonly Site[]): KubernetesObject {
+  const declared = [...portsInFile(member), ...portsOfImage(member)].slice(0, listedPortsMax);
+  const all = [...sites.map(({ port }): ContainerPort => ({ port, protocol: 'TCP' })), ...declared].map(namedPort);
+  const ports = [...new Map(all.map((port) => [port.name, port])).values()];
+
+  const aliases = namesOf(member, members).filter((name) => name !== member.label);
+  const annotations = {
+    [composeNames.allPortsAnnotation]: 'true',
+    ...(aliases.length > 0 && { [composeNames.aliasesAnnotation]: aliases.join(',') }),
+  };
+  const spec = { selector: selectorOf(member), ports: ports.length > 0 ? ports : [placeholderPort] };
+  return manifest('v1', 'Service', { name: member.label, annotations }, { spec });
+}
+
+/** As in Docker, only the services of its networks reach a service, and those of other projects do not. */
+export function policyOf(
+  { project }: Context,
+  member: Member,
+  members: readonly Member[],
+  open: { readonly sites: readonly Site[]; readonly published: readonly ContainerPort[] },
+): KubernetesObject {
+  const values = peersOf(member, members).map(({ label }) => label);
+  const peers = [{ podSelector: { matchExpressions: [{ key: composeNames.serviceLabel, operator: 'In', values }] } }];
+  const sitePorts = [...new Set(open.sites.map(({ port }) => port))].map((port) => ({ port, protocol: 'TCP' }));
+  const ingress = [
+    ...(values.length > 0 ? [{ from: peers }] : []),
+    ...(sitePorts.length > 0 ? [{ from: [gateway], ports: sitePorts }] : []),
+    ...(open.published.length > 0 ? [{ ports: open.published }] : []),
+  ];
+
+  const isInternal = networksOf(member).every((network) => project.networks?.[network]?.internal === true);
+  const egress = values.length > 0 ? [{ to: peers }, dnsRule] : [];
+  const spec = {
+    podSelector: { matchLabels: selectorOf(member) },
+    policyTypes: isInternal ? ['Ingress', 'Egress'] : ['Ingress'],
+    ...(ingress.length > 0 && { ingress }),
+    ...(isInternal && egress.length > 0 && { egress }),
+  };
+  return manifest('networking.k8s.io/v1', 'NetworkPolicy', { name: member.label }, { spec });
+}

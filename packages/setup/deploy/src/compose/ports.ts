@@ -1,0 +1,77 @@
+import { healthcheckOf } from './health.js';
+import type { Context, Member } from './member.js';
+
+export interface Site {
+  readonly host: string;
+  readonly path: string;
+  readonly port: number;
+}
+
+export interface ContainerPort {
+  readonly port: number;
+  readonly protocol: 'TCP' | 'UDP' | 'SCTP';
+}
+
+export function protocolOf(text = 'tcp'): ContainerPort['protocol'] {
+  return (['UDP', 'SCTP'] as const).find((protocol) => protocol === text.toUpperCase()) ?? 'TCP';
+}
+
+/** Reads such texts as `80` and `53/udp`. Of a range it takes the first port, because all ports are reachable anyway. */
+function parsePorts(texts: readonly string[]): readonly ContainerPort[] {
+  return texts.flatMap((text) => {
+    const [, port, protocol] = /^(\d+)(?:-\d+)?(?:\/(\w+))?$/.exec(text) ?? [];
+    return Number(port) > 0 ? { port: Number(port), protocol: protocolOf(protocol) } : [];
+  });
+}
+
+export function portsInFile({ service: { ports = [], expose = [] } }: Member): readonly ContainerPort[] {
+  return parsePorts([...ports.map(({ target, protocol = 'tcp' }) => `${target}/${protocol}`), ...expose]);
+}
+
+export function portsOfImage({ image }: Member): readonly ContainerPort[] {
+  return parsePorts(image?.ports ?? []);
+}
+
+function tcpNumbers(ports: readonly ContainerPort[]): readonly number[] {
+  return [...new Set(ports.filter(({ protocol }) => protocol === 'TCP').map(({ port }) => port))];
+}
+
+export function sitesOf({ report }: Context, member: Member): readonly Site[] {
+  const { name, image } = member;
+  const inFile = tcpNumbers(portsInFile(member));
+  const known = inFile.length > 0 ? inFile : tcpNumbers(portsOfImage(member));
+  // The gateway speaks HTTP to a pod.
+  const candidates = known.includes(80) ? known.filter((port) => port !== 443) : known;
+
+  return member.sites.flatMap((text) => {
+    const [, stated, host, path = '/'] = /^(?:(\d+)=)?((?:\*\.)?[a-z0-9.-]+)(\/.*)?$/i.exec(text) ?? [];
+    if (host === undefined)
+      return (
+        report.refuse(member.path, `the site ${text} is no host name; want one such as shop.example.com, without a scheme`) ?? []
+      );
+
+    const port = stated === undefined && candidates.length === 1 ? candidates[0] : Number(stated);
+    if (port) return { host: host.toLowerCase(), path, port };
+
+    const found = candidates.length === 0 ? 'declares no port' : `has the ports ${candidates.join(', ')}`;
+    const kind = known.length === 0 && image === undefined ? 'image' : 'consent';
+    return report.add({ kind, path: member.path, text: `${found}; name the site's with --site ${name}:PORT=${text}` }) ?? [];
+  });
+}
+
+/**
+ * The port on which a service without a health check must listen before it gets requests, so that a release fails none.
+ * An image's port counts only if another service depends on this one, because a worker often has the image of a server.
+ */
+export function portToAwait({ project }: Context, member: Member, sites: readonly Site[]): number | undefined {
+  const { name, service } = member;
+  const declines = service.healthcheck?.disable === true || service.healthcheck?.test?.[0] === 'NONE';
+  if (member.isJob || declines || healthcheckOf(member) !== undefined) return undefined;
+  if (sites[0] !== undefined) return sites[0].port;
+
+  const inFile = tcpNumbers(portsInFile(member));
+  const isNeeded = Object.values(project.services).some((other) => Object.hasOwn(other.depends_on ?? {}, name));
+  const runsImageCommand = !service.command && !service.entrypoint;
+  const ports = inFile.length === 0 && isNeeded && runsImageCommand ? tcpNumbers(portsOfImage(member)) : inFile;
+  return ports.length === 1 ? ports[0] : undefined;
+}

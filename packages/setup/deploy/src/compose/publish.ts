@@ -1,0 +1,59 @@
+/** The two ways into a project, both only by its owner's choice: an Ingress for a site, and a LoadBalancer for other ports. */
+
+import type { KubernetesObject } from '@flotilla/api';
+import { manifest } from './manifest.js';
+import type { Context, Member } from './member.js';
+import { uniqueLabel } from './names.js';
+import { namedPort, selectorOf } from './network.js';
+import { type ContainerPort, protocolOf, type Site } from './ports.js';
+
+export interface PublishedPort extends ContainerPort {
+  /** The port on the nodes. */
+  readonly outside: number;
+}
+
+/** A CA cannot reach these names, and HTTP-01 cannot prove a wildcard. */
+const isCertifiable = (host: string): boolean => host.includes('.') && !host.endsWith('.localhost') && !host.startsWith('*');
+
+export function ingressOf({ facts }: Context, { label }: Member, sites: readonly Site[]): readonly KubernetesObject[] {
+  if (sites.length === 0) return [];
+
+  const byHost = Map.groupBy(sites, ({ host }) => host);
+  const rules = [...byHost].map(([host, own]) => {
+    const backendOf = (number: number) => ({ service: { name: label, port: { number } } });
+    return { host, http: { paths: own.map(({ path, port }) => ({ path, pathType: 'Prefix', backend: backendOf(port) })) } };
+  });
+  // One certificate for each host, so that a name whose DNS is not ready yet harms no other.
+  const certified = facts.issuesCertificates ? [...byHost.keys()].filter(isCertifiable) : [];
+  const tls = certified.map((host) => ({ hosts: [host], secretName: `${uniqueLabel(host)}-tls` }));
+  return [manifest('networking.k8s.io/v1', 'Ingress', { name: label }, { spec: { ...(tls.length > 0 && { tls }), rules } })];
+}
+
+/** A port keeps the outer number and the protocols that the file gives it. */
+export function publishedPorts({ report }: Context, { path, service, published }: Member): readonly PublishedPort[] {
+  const ports = published.flatMap((text): readonly PublishedPort[] => {
+    const port = Number(text);
+    if (!/^\d+$/.test(text)) return report.refuse([...path, 'x-flotilla', 'publish'], `${text} is no port number`) ?? [];
+
+    const inFile = (service.ports ?? []).filter(({ target }) => target === port);
+    return (inFile.length > 0 ? inFile : [{ target: port }]).map((entry) => ({
+      port,
+      protocol: protocolOf(entry.protocol),
+      outside: Number.parseInt(entry.published ?? '', 10) || port,
+    }));
+  });
+  return [...new Map(ports.map((one) => [`${one.outside}/${one.protocol}`, one])).values()];
+}
+
+export function loadBalancerOf(member: Member, published: readonly PublishedPort[]): readonly KubernetesObject[] {
+  if (published.length === 0) return [];
+  const ports = published.map(({ port, protocol, outside }) => ({ ...namedPort({ port: outside, protocol }), targetPort: port }));
+  const spec = { type: 'LoadBalancer', selector: selectorOf(member), ports };
+  return [manifest('v1', 'Service', { name: `${member.label}-public` }, { spec })];
+}
+
+/** The container ports that the file publishes on a laptop, and that stay closed here. */
+export function closedPorts({ service }: Member, open: readonly { readonly port: number }[]): readonly number[] {
+  const targets = new Set((service.ports ?? []).map(({ target }) => target));
+  return [...targets].filter((target) => open.every(({ port }) => port !== target));
+}

@@ -1,0 +1,259 @@
+/** Decides what stands behind each volume and each mounted path of the user's machine. */
+
+import { basename, dirname, isAbsolute, relative } from 'node:path';
+import { compareQuantities, type KubernetesObject } from '@flotilla/api';
+import { shellWords } from '@flotilla/base';
+import { type MountChoice, readExtension } from './choices.js';
+import type { HostPath } from './facts.js';
+import { manifest } from './manifest.js';
+import { type Context, type Member, ownValue } from './member.js';
+import type { Mount } from './model.js';
+import { toLabel, uniqueLabel } from './names.js';
+
+/** `standard` does not enforce a size, but `why` reports a claim that exceeds it. */
+const defaultSize = '10Gi';
+/** These describe the machine that runs the container, so the user's own would be wrong, and the node's are not the project's. */
+const machinePath = /^\/($|(boot|dev|etc|lib|proc|run|sys|usr|var\/(run|log|lib\/docker))(\/|$))/;
+const timeZonePath = /^\/(etc\/(localtime|timezone)$|usr\/share\/zoneinfo)/;
+const engineSocket = /(docker|podman|containerd)\.sock$/;
+
+export type Backing =
+  | { readonly claim: string; readonly subPath: string }
+  | { readonly files: HostPath }
+  /** Nothing is mounted, by choice or because of a problem. */
+  | undefined;
+
+/** Data of the user's machine with which a new claim starts. */
+export interface DataCopy {
+  readonly claim: string;
+  readonly from:
+    | { readonly directory: string }
+    | { readonly volume: string }
+    | { readonly service: string; readonly path: string };
+}
+
+interface Claim {
+  readonly name: string;
+  /** What `--mount` calls it. */
+  readonly subject: string;
+  readonly from: DataCopy['from'];
+  /** Where the user's machine has data for it. Completes "SUBJECT …". */
+  readonly localData: string | undefined;
+  readonly size?: string | undefined;
+  readonly storageClassName?: string | undefined;
+}
+
+export function isWithin(directory: string, path: string): boolean {
+  return !/^\.\.(\/|$)/.test(relative(directory, path));
+}
+
+export class Storage {
+  readonly copies: DataCopy[] = [];
+  /** The claim of each `SERVICE:PATH`. */
+  readonly mounted = new Map<string, string>();
+  /** What `--mount` may name. */
+  readonly subjects = new Set<string>();
+  readonly #context: Context;
+  readonly #binds: readonly Mount[];
+  readonly #claims = new Map<string, Claim>();
+
+  constructor(context: Context) {
+    this.#context = context;
+    const mounts = Object.values(context.project.services).flatMap(({ volumes = [] }) => volumes);
+    this.#binds = mounts.filter(({ type }) => type === 'bind');
+  }
+
+  get objects(): readonly KubernetesObject[] {
+    return [...this.#claims.values()].map(({ name, size = defaultSize, storageClassName }) => {
+      // A claim cannot shrink, and may have been expanded by hand.
+      const current = ownValue(this.#context.facts.claims, name);
+      const storage = current !== undefined && compareQuantities(current, size) > 0 ? current : size;
+      const spec = {
+        accessModes: ['ReadWriteOnce'],
+        resources: { requests: { storage } },
+        ...(storageClassName && { storageClassName }),
+      };
+      return manifest('v1', 'PersistentVolumeClaim', { name }, { spec });
+    });
+  }
+
+  named(member: Member, mount: Mount): Backing {
+    const { project, facts, report } = this.#context;
+    const { source: subject = '' } = mount;
+    const volume = ownValue(project.volumes ?? {}, subject) ?? { name: subject };
+    const path = ['volumes', subject];
+    if (this.#choiceFor(subject) === 'none') return undefined;
+
+    // The engine's name is the volume's identity. Without the project, it is the same in staging.
+    const name = toLabel(volume.name.startsWith(`${project.name}_`) ? volume.name.slice(project.name.length + 1) : volume.name);
+    const backing = { claim: name, subPath: mount.volume?.subpath ?? '' };
+    if (volume.external && !this.#exists(name) && this.#choiceFor(subject) === undefined) {
+      const text = `the volume ${subject} is external, and there is no claim ${name}; create that, or pass ${flagFor(subject, 'empty')}`;
+      return report.add({ kind: 'consent', path, text });
+    }
+    const isOthers = volume.external && this.#exists(name) && !Object.values(facts.memory.claims ?? {}).includes(name);
+    if (isOthers) return backing;
+
+    const extension = readExtension(volume['x-flotilla'], ['size', 'class'], path, report);
+    const [[size], [storageClassName]] = [extension.size ?? [], extension.class ?? []];
+    if (size !== undefined && !/^[1-9]\d*[MGT]i?$/.test(size))
+      return report.refuse([...path, 'x-flotilla', 'size'], 'must be a size such as 50Gi');
+
+    const localData = facts.localVolumes.includes(volume.name) ? `exists in this machine's Docker as ${volume.name}` : undefined;
+    this.#use(member, mount, { name, subject, from: { volume: volume.name }, localData, size, storageClassName });
+    return backing;
+  }
+
+  /** A volume without a name, which the file or the image declares. */
+  anonymous(member: Member, mount: Mount): Backing {
+    const { facts, report } = this.#context;
+    const subject = `${member.name}:${mount.target}`;
+    if (this.#choiceFor(subject) === 'none') return undefined;
+    if (member.replicas > 1) {
+      const text = `each replica of ${member.name} would need a volume of its own at ${mount.target}; mount a named volume there, or pass ${flagFor(subject, 'none')} if its content need not outlast a release`;
+      return report.add({ kind: 'consent', path: member.path, text });
+    }
+
+    const localData = facts.localVolumes.includes(subject) ? "exists in this machine's Docker" : undefined;
+    const name = uniqueLabel(subject);
+    this.#use(member, mount, { name, subject, from: { service: member.name, path: mount.target }, localData });
+    return { claim: name, subPath: '' };
+  }
+
+  bind(member: Member, mount: Mount): Backing {
+    const { facts, report } = this.#context;
+    const { source = '', target } = mount;
+    const subject = this.#subjectOf(source);
+    const path = [...member.path, 'volumes'];
+    const ask = (text: string) => report.add({ kind: 'consent', path, item: target, text });
+    if (engineSocket.test(source))
+      return report.refuse(path, `mounts ${source}, but nodes have no Docker engine; remove the line or the service`, source);
+    if (timeZonePath.test(source))
+      return report.ignore(member.name, `the mount of ${source}`, 'it belongs to a machine; set TZ instead');
+
+    const choice = this.#choiceFor(subject);
+    if (choice === 'none') return undefined;
+    if (this.#isOfMachine(source) && choice === undefined && !this.#isClaim(source))
+      return report.refuse(
+        path,
+        `mounts ${source}, which belongs to a machine; remove the line, or pass ${flagFor(subject, 'none')}`,
+        source,
+      );
+
+    const found = facts.readHostPath(source);
+    if (this.#isClaim(source)) return this.#directoryClaim(member, mount);
+    if (found.kind === 'missing')
+      return ask(
+        `${subject} does not exist; create it, or pass ${flagFor(subject, 'empty')} for a directory that the cluster keeps`,
+      );
+    if (found.kind === 'file' && found.obstacle !== undefined)
+      return report.refuse(path, `${subject} ${found.obstacle}; put it into the image, or mount its directory`, target);
+
+    const options = [
+      `${flagFor(subject, 'copy')} to copy it into a claim once`,
+      `${flagFor(subject, 'empty')} for a claim that starts empty`,
+      `${flagFor(subject, 'none')} to use what the image has there`,
+    ].join(', or ');
+    if (found.obstacle !== undefined) return ask(`${subject} ${found.obstacle}; pass ${options}`);
+    if (found.kind === 'directory' && !mount.read_only && choice !== 'files')
+      return ask(
+        `${subject} has files, and is writable; pass ${flagFor(subject, 'files')} to send them with each release, read-only, or ${options}`,
+      );
+    if (!mount.read_only) report.note(`Read-only: ${target} of ${member.name}, because ${subject} is sent with each release`);
+    return { files: found };
+  }
+
+  #choiceFor(subject: string): MountChoice | undefined {
+    this.subjects.add(subject);
+    return ownValue(this.#context.choices.mounts, subject);
+  }
+
+  #exists(claim: string): boolean {
+    return Object.hasOwn(this.#context.facts.claims, claim);
+  }
+
+  #isOfMachine(source: string): boolean {
+    return machinePath.test(source) && isAbsolute(this.#subjectOf(source));
+  }
+
+  /** Relative near the project, so that it is the same in another checkout. */
+  #subjectOf(source: string): string {
+    const { directory } = this.#context.facts;
+    const near = dirname(directory) === '/' ? directory : dirname(directory);
+    if (!isWithin(near, source)) return source;
+    const path = relative(directory, source);
+    return path === '' || /^\.\.(\/|$)/.test(path) ? path || '.' : `./${path}`;
+  }
+
+  /** Whether a directory holds data, as opposed to the project's files. */
+  #isClaim(source: string): boolean {
+    const subject = this.#subjectOf(source);
+    const choice = ownValue(this.#context.choices.mounts, subject);
+    const isChosen = choice !== undefined || this.#exists(uniqueLabel(subject));
+    if (choice === 'files' || choice === 'none' || (this.#isOfMachine(source) && !isChosen)) return false;
+
+    const { kind, files, obstacle } = this.#context.facts.readHostPath(source);
+    if (kind === 'file') return false;
+    if (isChosen) return true;
+
+    const isWritten = this.#binds.some((other) => other.source === source && !other.read_only);
+    // Docker would create a directory. If a file was meant, the service would start without it.
+    const isMissingFile = kind === 'missing' && /.\.(?!d$)[a-z]\w{0,7}$|^\.env/i.test(basename(source));
+    const isEmpty = obstacle === undefined && files.every(({ path }) => /^\.(git)?(keep|ignore)$/.test(path));
+    return isWritten && isEmpty && !isMissingFile;
+  }
+
+  /** Directories that contain each other share the claim of the outermost. */
+  #directoryClaim(member: Member, mount: Mount): Backing {
+    const { source = '' } = mount;
+    const outer = this.#binds.flatMap(({ source: other = '' }) => (isWithin(other, source) && this.#isClaim(other) ? other : []));
+    const [directory = source] = outer.sort((a, b) => a.length - b.length);
+    const subject = this.#subjectOf(directory);
+
+    const { files, obstacle } = this.#context.facts.readHostPath(directory);
+    const hasData = obstacle !== undefined || files.length > 0;
+    const name = uniqueLabel(subject);
+    const isChosen = this.#choiceFor(subject) !== undefined;
+    this.#use(member, mount, { name, subject, from: { directory }, localData: hasData && isChosen ? 'has files' : undefined });
+    return { claim: name, subPath: relative(directory, source) };
+  }
+
+  /** A new claim needs consent if its service has had data at that path, in the cluster or on the user's machine. */
+  #use(member: Member, { target }: Mount, claim: Claim): void {
+    const { facts, report } = this.#context;
+    const { name, subject, from, localData } = claim;
+    const where = { path: [...member.path, 'volumes'], item: target };
+    const other = this.#claims.getOrInsert(name, claim);
+    if (JSON.stringify(other.from) !== JSON.stringify(from))
+      report.refuse(where.path, `${subject} and ${other.subject} would both be the claim ${name}; rename one of them`, target);
+
+    const place = `${member.name}:${target}`;
+    this.mounted.set(place, name);
+    const choice = ownValue(facts.flags.mounts, subject);
+    if (choice === 'files') report.refuse([], `${flagFor(subject, choice)}: only a mounted directory can be sent as files`);
+    if (this.#exists(name)) {
+      if (choice === 'copy' && other === claim) report.note(`Not copied: ${subject}, because the claim ${name} exists`);
+      return;
+    }
+
+    const earlier = ownValue(facts.memory.claims ?? {}, place);
+    const ask = (text: string) => report.add({ kind: 'consent', ...where, text });
+    if (choice === 'copy' && localData === undefined)
+      report.refuse([], `${flagFor(subject, choice)}: this machine has no such data`);
+    else if (choice === 'copy' && other === claim) this.copies.push({ claim: name, from });
+    if (choice !== undefined) return;
+
+    if (earlier !== undefined && earlier !== name && this.#exists(earlier))
+      ask(
+        `${place} has its data in the claim ${earlier}, and ${subject} would start empty; undo that change, or pass ${flagFor(subject, 'empty')}`,
+      );
+    else if (localData !== undefined)
+      ask(
+        `${subject} ${localData}, but its claim would start empty; pass ${flagFor(subject, 'copy')} to copy the data, or ${flagFor(subject, 'empty')}`,
+      );
+  }
+}
+
+function flagFor(subject: string, choice: MountChoice): string {
+  return `--mount ${shellWords(`${subject}=${choice}`)}`;
+}
