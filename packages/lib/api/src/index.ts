@@ -56,7 +56,8 @@ export {
   volumeFrames,
 } from './conventions/backup-protocol.js';
 export { confineUsersLabel, hasKubernetesTiming, timingSetting } from './conventions/cluster-settings.js';
-export { type ComposePod, composeNames } from './conventions/compose.js';
+export { type ComposePod, composeNames, hasAllPorts, isComposeHostName, isComposePod } from './conventions/compose.js';
+export { parseComposePod } from './conventions/compose-pod.js';
 export {
   type DiskRoom,
   type DiskSpace,

@@ -33,3 +33,21 @@ export interface ComposePod {
   /** How long a container may run before its startup probe counts as failing. It is not restarted for that. */
   readonly healthyWithinSeconds?: number;
 }
+
+interface Annotated {
+  readonly metadata: { readonly annotations?: Readonly<Record<string, string>> | undefined };
+}
+
+/** Whether a pod has the annotation, valid or not. */
+export function isComposePod({ metadata }: Annotated): boolean {
+  return metadata.annotations?.[composeNames.podAnnotation] !== undefined;
+}
+
+export function hasAllPorts({ metadata }: Annotated): boolean {
+  return metadata.annotations?.[composeNames.allPortsAnnotation] === 'true';
+}
+
+/** Whether a text can be one of a pod's `names` or of a Service's aliases. */
+export function isComposeHostName(text: string): boolean {
+  return text.length <= 253 && text.split('.').every((label) => /^[\w-]{1,63}$/.test(label));
+}
