@@ -83,6 +83,8 @@ export class Proxier {
       zone: node?.metadata.labels?.[zoneLabel],
       nodePortAddresses: addresses,
       nodeIps: nodeIps(node),
+      isUserspace: !usesDnat,
+      addressesOfNode: (name) => nodeIps(nodes.get(name)),
       loadBalancerIps: loadBalancerIps(node).filter((ip) => usesDnat || hostAddresses().includes(ip)),
       gatewayIpv6: gatewayIpv6 && { nodePort: gatewayIpv6(addresses), loadBalancer: gatewayIpv6(loadBalancerIps(node)) },
     });

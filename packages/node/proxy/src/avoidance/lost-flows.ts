@@ -2,7 +2,7 @@ import { type Ip, ipOf } from '@flotilla/base';
 import { type ConntrackEntry, ConntrackTable } from '../host/conntrack-table.js';
 import type { KernelTableDeps } from '../kernel-table/kernel-table.js';
 import { listChanges } from '../plan/list-changes.js';
-import { type Rule, ruleKey, targetKey } from '../plan/rule.js';
+import { type Rule, ruleKey, ruleOfConnection } from '../plan/rule.js';
 import { Unreachable } from '../plan/unreachable.js';
 import { resetConnections } from './reset-connections.js';
 
@@ -26,11 +26,12 @@ export function planLostFlows(entries: readonly ConntrackEntry[], { rules, unrea
   const reset: ConntrackEntry[] = [];
   for (const entry of entries) {
     const { protocol, original, reply, isConnected } = entry;
-    const rule = byKey.get(ruleKey({ protocol, address: original.destination.ip, port: original.destination.port }));
-    const endpoint = targetKey(reply.source);
-    if (rule === undefined || rule.serving.has(endpoint)) continue;
+    const { ip: address, port } = original.destination;
+    const found = ruleOfConnection(byKey, { protocol, address, port }, reply.source);
+    if (found === undefined || found.rule.serving.has(found.endpointKey)) continue;
+    const { rule, endpointKey } = found;
     const isUnreachable = unreachable.find(reply.source.ip) !== undefined;
-    if (isConnected && isUnreachable && !rule.known.has(endpoint)) reset.push(entry);
+    if (isConnected && isUnreachable && !rule.known.has(endpointKey)) reset.push(entry);
     if (!isConnected && (isUnreachable || rule.serving.size > 0)) move.push(entry);
   }
   return { move, reset };

@@ -1,5 +1,5 @@
 import type { EndpointSlice } from '@flotilla/api';
-import { parseIp, parsePort } from '@flotilla/base';
+import { type Port, parseIp, parsePort } from '@flotilla/base';
 import type { Warning } from '../warnings.js';
 import { familyOf, type IpFamily } from './ip-address.js';
 import { type Protocol, type Target, targetKey } from './rule.js';
@@ -54,12 +54,21 @@ export function portEndpoints(
   port: { readonly name: string; readonly protocol: Protocol },
   family: IpFamily,
 ): readonly PortEndpoint[] {
+  const portIn = ({ ports }: EndpointSlice) =>
+    parsePort(ports?.find((each) => (each.name ?? '') === port.name && (each.protocol ?? 'TCP') === port.protocol)?.port);
+  return endpointsOf(slices, family, portIn);
+}
+
+/** @param portIn gives the port of a slice's endpoints, or undefined to skip the slice */
+export function endpointsOf(
+  slices: readonly EndpointSlice[],
+  family: IpFamily,
+  portIn: (slice: EndpointSlice) => Port | undefined,
+): readonly PortEndpoint[] {
   const found = new Map<string, PortEndpoint>();
   for (const slice of slices) {
     if (slice.addressType !== family) continue;
-    const number = parsePort(
-      slice.ports?.find((each) => (each.name ?? '') === port.name && (each.protocol ?? 'TCP') === port.protocol)?.port,
-    );
+    const number = portIn(slice);
     if (number === undefined) continue;
     for (const { addresses, conditions = {}, nodeName, hints = {} } of slice.endpoints ?? []) {
       const ip = parseIp(addresses[0] ?? ''); // only an endpoint's first address is used
@@ -109,6 +118,16 @@ export function sliceWarnings(slice: EndpointSlice): readonly Warning[] {
   ];
 }
 
+function takesTraffic({ ready, serving, terminating }: PortEndpoint): boolean {
+  return ready || (serving && terminating);
+}
+
+/** Treats the unready endpoints as ready if no other takes traffic. The members of a database may need each other to become ready. */
+export function orUnready(endpoints: readonly PortEndpoint[]): readonly PortEndpoint[] {
+  if (endpoints.some(takesTraffic)) return endpoints;
+  return endpoints.map((endpoint) => (endpoint.terminating ? endpoint : { ...endpoint, ready: true, serving: true }));
+}
+
 /**
  * Treats the endpoints that this node cannot reach as not serving, unless no other endpoint could take their traffic.
  * Those that are given up are left out, which ends their connections.
@@ -118,7 +137,6 @@ export function avoidUnreachable(
   unreachable: Unreachable | undefined,
 ): readonly PortEndpoint[] {
   if (unreachable === undefined || unreachable.ranges.length === 0) return endpoints;
-  const takesTraffic = ({ ready, serving, terminating }: PortEndpoint) => ready || (serving && terminating);
   const hasAlternative = endpoints.some((endpoint) => takesTraffic(endpoint) && unreachable.find(endpoint.ip) === undefined);
   if (!hasAlternative) return endpoints;
 

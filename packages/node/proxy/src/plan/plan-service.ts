@@ -1,13 +1,15 @@
-import type { EndpointSlice, Service, ServicePort } from '@flotilla/api';
+import { type EndpointSlice, hasAllPorts, type Service, type ServicePort } from '@flotilla/api';
 import { type Ip, parsePort } from '@flotilla/base';
 import { isGatewayService } from '@flotilla/client';
 import { affinityEntryCost, serviceEntriesMax } from '../limits.js';
 import type { Warning } from '../warnings.js';
+import { type AllPortsContext, allPortsOf } from './all-ports.js';
 import {
   avoidUnreachable,
   clusterTargets,
   localTargets,
   type NodeTopology,
+  orUnready,
   type PortEndpoint,
   portEndpoints,
   sliceWarnings,
@@ -15,11 +17,11 @@ import {
 import { type Frontend, frontendsOf, nodeFrontendsOf, type ServiceAddresses, serviceAddresses } from './frontends.js';
 import { type GatewayIpv6, gatewayIpv6Rules } from './gateway-ipv6.js';
 import { familyOf } from './ip-address.js';
-import { type Protocol, parseProtocol, type Rule, type Target } from './rule.js';
+import { anyPort, type Protocol, parseProtocol, type Rule, type Target } from './rule.js';
 import type { Unreachable } from './unreachable.js';
 
 /** The node properties that rules depend on. */
-export interface NodeContext extends NodeTopology {
+export interface NodeContext extends NodeTopology, AllPortsContext {
   /** The addresses on which this node serves node ports. */
   readonly nodePortAddresses: readonly Ip[];
   /** The addresses in this node's status. */
@@ -37,7 +39,7 @@ export interface PlannedService {
 
 /** One port of a Service in one IP family. */
 interface PlannedPort {
-  readonly port: ServicePort;
+  readonly port: Pick<ServicePort, 'name'>;
   readonly protocol: Protocol;
   readonly clusterAddress: Target;
   readonly frontends: readonly Frontend[];
@@ -52,9 +54,11 @@ const affinitySecondsDefault = 10_800;
 export function planService(service: Service, slices: readonly EndpointSlice[], surroundings: NodeContext): PlannedService {
   if (!isProxied(service)) return { rules: [], warnings: [] };
   const addresses = serviceAddresses(service, surroundings.nodeIps ?? []);
+  const allPorts = allPortsOf(service, addresses.clusterIP, slices, surroundings);
   const warnings = [
     ...addresses.problems.slice(0, 1).map((message) => ({ object: service, reason: 'InvalidAddress', message })),
     ...slices.flatMap(sliceWarnings),
+    ...allPorts.warnings,
   ];
 
   const rules: Rule[] = [];
@@ -73,13 +77,22 @@ export function planService(service: Service, slices: readonly EndpointSlice[], 
         frontends.length * (1 + endpoints.length * entryCost) +
         (addresses.loadBalancerIP.length + addresses.forPods.length + onNode.length) * (addresses.sourceRanges?.length ?? 0);
       if (entries > serviceEntriesMax) return { rules: [], warnings: [...warnings, tooLarge(service)] };
-      const reachable = avoidUnreachable(endpoints, surroundings.unreachable);
-      const planned = { port, protocol, clusterAddress: { ip, port: number }, frontends, endpoints: reachable };
+      const planned = { port, protocol, clusterAddress: { ip, port: number }, frontends, endpoints };
       const own = planPort(service, addresses, planned, surroundings);
       for (const rule of own) rules.push(rule);
       // These come first, so that they win over the rules of an IPv6 cluster IP, which has no endpoints.
       if (surroundings.gatewayIpv6 !== undefined && familyOf(ip) === 'IPv4' && isGatewayService(service))
         rules.unshift(...gatewayIpv6Rules(own, surroundings.gatewayIpv6));
+    }
+  }
+
+  for (const [ip, endpoints] of allPorts.endpoints) {
+    const frontends = [{ kind: 'clusterIP', address: ip, port: anyPort }] as const;
+    for (const protocol of ['TCP', 'UDP'] as const) {
+      entries += 1 + endpoints.length * entryCost;
+      if (entries > serviceEntriesMax) return { rules: [], warnings: [...warnings, tooLarge(service)] };
+      const planned = { port: {}, protocol, clusterAddress: { ip, port: anyPort }, frontends, endpoints };
+      rules.push(...planPort(service, addresses, planned, surroundings));
     }
   }
   return { rules, warnings: [...warnings, ...closedFamily(service, rules)] };
@@ -115,7 +128,24 @@ function tooLarge(service: Service): Warning {
   return { object: service, reason: 'ServiceTooLarge', message };
 }
 
-function planPort(
+/** The cluster IP of a Service with all ports also leads to unready pods. Clients outside the cluster never reach those. */
+function planPort(service: Service, addresses: ServiceAddresses, planned: PlannedPort, place: NodeContext): readonly Rule[] {
+  const plan = (frontends: readonly Frontend[], endpoints: readonly PortEndpoint[]) =>
+    planFrontends(
+      service,
+      addresses,
+      { ...planned, frontends, endpoints: avoidUnreachable(endpoints, place.unreachable) },
+      place,
+    );
+  if (!hasAllPorts(service)) return plan(planned.frontends, planned.endpoints);
+
+  const { inside = [], outside = [] } = Object.groupBy(planned.frontends, ({ kind }) =>
+    kind === 'clusterIP' ? 'inside' : 'outside',
+  );
+  return [...plan(inside, orUnready(planned.endpoints)), ...plan(outside, planned.endpoints)];
+}
+
+function planFrontends(
   service: Service,
   { sourceRanges }: ServiceAddresses,
   { port, protocol, clusterAddress, frontends, endpoints }: PlannedPort,

@@ -10,6 +10,9 @@ export function parseProtocol(text = 'TCP'): Protocol | undefined {
   return text === 'TCP' || text === 'UDP' || text === 'SCTP' ? text : undefined;
 }
 
+/** In a rule and its endpoints: each port for which the address has no other rule, which leads to the same port of the endpoint. */
+export const anyPort = 0 as Port; // The cast is safe, because no parsed port is 0.
+
 /** The IP and port of an endpoint. */
 export interface Target {
   readonly ip: Ip;
@@ -76,4 +79,19 @@ export function ruleKey(rule: Pick<Rule, 'protocol' | 'address' | 'port'>): stri
 
 export function targetKey(target: Target): string {
   return joinHostPort(target.ip, target.port);
+}
+
+/**
+ * Finds the rule that has translated a connection, and the key under which that rule lists the connection's endpoint.
+ * @param rules by `ruleKey`
+ */
+export function ruleOfConnection(
+  rules: ReadonlyMap<string, Rule>,
+  { protocol, address, port }: Pick<Rule, 'protocol' | 'address' | 'port'>,
+  endpoint: Target,
+): { readonly rule: Rule; readonly endpointKey: string } | undefined {
+  const declared = rules.get(ruleKey({ protocol, address, port }));
+  if (declared !== undefined) return { rule: declared, endpointKey: targetKey(endpoint) };
+  const rule = rules.get(ruleKey({ protocol, address, port: anyPort }));
+  return rule && { rule, endpointKey: targetKey({ ip: endpoint.ip, port: anyPort }) };
 }

@@ -2,13 +2,15 @@ import { type SafeText, type Subnet, safe, safeInteger } from '@flotilla/base';
 import { type Element, emptyContents, type TableContents } from '../../kernel-table/contents.js';
 import { allExpressions, type Expressions } from '../../kernel-table/kernel-options.js';
 import { familyOf, isInCidr, nftFamilyKeywords, widestRanges } from '../../plan/ip-address.js';
-import { nftProtocolKeywords, type Rule, type Target } from '../../plan/rule.js';
+import { anyPort, nftProtocolKeywords, type Rule, type Target } from '../../plan/rule.js';
+import { allPortsContents } from './all-ports-contents.js';
 import { endpointIndexExpression } from './expressions.js';
 import { internalEndpointOffset } from './services-table.js';
 import { affinitySets, stickyContents } from './session-affinity.js';
 
 /** Renders a rule as elements and chains of the Services table. The test has examples. */
 export function ruleContents(rule: Rule, expressions = allExpressions): TableContents {
+  if (rule.port === anyPort) return allPortsContents(rule, expressions);
   const key = frontendKey(rule);
   const inside = rule.insideTargets === rule.targets || sameTargets(rule.insideTargets, rule.targets) ? [] : rule.insideTargets;
   const answered =

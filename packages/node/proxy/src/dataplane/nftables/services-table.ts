@@ -53,6 +53,12 @@ export function renderServicesTable(
       const target = safe`${ip} daddr . ${protocol} dport`;
       return safe`map endpoints-${protocol} { typeof ${target} . numgen random mod 65536 : ${target}; }`;
     }),
+    safe`map all-ports { type ${address} . inet_proto : verdict; }`,
+    ...(['tcp', 'udp'] as const).map(
+      (protocol) => safe`map all-ports-endpoints-${protocol} { typeof ${ip} daddr . numgen random mod 65536 : ${ip} daddr; }`,
+    ),
+    safe`map pings { type ${address} : ${address}; }`,
+    safe`set all-ports-hairpins { type ${address} . inet_proto . ${address} . ${address}; }`,
     safe`map refused { type ${frontend} : verdict; }`,
     safe`map masqueraded { type ${frontend} : verdict; }`,
     safe`set guarded { type ${frontend}; }`,
@@ -84,11 +90,16 @@ export function renderServicesTable(
     safe`chain admission-prerouting { type filter hook prerouting priority -110; ct state new jump admission; }`,
     safe`chain admission-output { type filter hook output priority -110; ct state new jump admission; }`,
 
-    // DNAT to an endpoint.
+    // DNAT to an endpoint. A declared port comes first, because it may have another target port.
+    safe`chain undeclared {`,
+    safe`${ip} daddr . meta l4proto vmap @all-ports`,
+    safe`${family === 'IPv4' ? 'icmp' : 'icmpv6'} type echo-request dnat ${ip} to ${ip} daddr map @pings`,
+    safe`}`,
     safe`chain prerouting {`,
     safe`type nat hook prerouting priority -100;`,
     ...ifRange(podRange, (pods) => safe`${ip} saddr ${pods} ${destination} vmap @services-inside`),
     safe`${destination} vmap @services`,
+    safe`goto undeclared`,
     safe`}`,
     safe`chain output {`,
     safe`type nat hook output priority -100;`,
@@ -96,6 +107,7 @@ export function renderServicesTable(
     ...(family === 'IPv4' ? [safe`ip daddr 127.0.0.0/8 return`] : []),
     safe`${destination} vmap @services-inside`,
     safe`${destination} vmap @services`,
+    safe`goto undeclared`,
     safe`}`,
 
     // These NAT chains see only the connections that no earlier one translated, so a hostPort wins over a Service without endpoints.
@@ -126,6 +138,7 @@ export function renderServicesTable(
     safe`type nat hook postrouting priority 100;`,
     safe`ct status & dnat == 0 return`,
     safe`${original} . ${ip} saddr . ${ip} daddr @hairpins goto masquerade-all`,
+    safe`ct original ${ip} daddr . meta l4proto . ${ip} saddr . ${ip} daddr @all-ports-hairpins goto masquerade-all`,
     // Do not masquerade traffic to local pods. The built-in runtime routes each pod's veth only through this
     // host, so replies always return here.
     safe`oifname "${podLinks}" return`,

@@ -2,7 +2,7 @@ import { joinSafe, type SafeText, safe, safeInteger, safeName } from '@flotilla/
 import type { Chain, Element, OwnedSet, TableContents } from '../../kernel-table/contents.js';
 import type { Expressions } from '../../kernel-table/kernel-options.js';
 import { familyOf, nftFamilyKeywords } from '../../plan/ip-address.js';
-import { nftProtocolKeywords, type Rule, type Target, targetKey } from '../../plan/rule.js';
+import { anyPort, nftProtocolKeywords, type Rule, type Target, targetKey } from '../../plan/rule.js';
 import { endpointIndexExpression } from './expressions.js';
 
 /**
@@ -28,7 +28,7 @@ export function stickyContents(rule: Rule, key: SafeText, inside: readonly Targe
   const chains: Chain[] = [];
 
   for (const [map, chain, list] of [
-    [safe`services`, name, rule.targets],
+    [rule.port === anyPort ? safe`all-ports` : safe`services`, name, rule.targets],
     [safe`services-inside`, safe`${name}/inside`, inside],
   ] as const) {
     if (list.length === 0) continue;
@@ -44,7 +44,8 @@ export function stickyContents(rule: Rule, key: SafeText, inside: readonly Targe
   }
 
   for (const target of allTargets(rule)) {
-    const to = ip === 'ip6' ? safe`[${target.ip}]:${target.port}` : safe`${target.ip}:${target.port}`;
+    const host = ip === 'ip6' ? safe`[${target.ip}]` : target.ip;
+    const to = target.port === anyPort ? target.ip : safe`${host}:${target.port}`;
     chains.push({
       name: chainOf(target),
       rules: [

@@ -3,7 +3,7 @@ import { isNoFlowDeleted } from '@flotilla/system';
 import { CommandError, InterruptedCommandError, type RunCommand } from '../../command.js';
 import { staleFlowsWaitMs } from '../../limits.js';
 import { familyOf } from '../../plan/ip-address.js';
-import { type Rule, ruleKey, type Target, targetKey } from '../../plan/rule.js';
+import { type Rule, ruleKey, ruleOfConnection, type Target, targetKey } from '../../plan/rule.js';
 
 /** A UDP conntrack entry: original destination `address:port`, reply source `target`. */
 export interface Flow {
@@ -144,12 +144,13 @@ export function parseFlows(text: string): readonly Flow[] {
  * DNAT is included as soon as its Service has a serving endpoint.
  */
 export function staleFlows(flows: readonly Flow[], rules: readonly Rule[]): readonly Flow[] {
-  const serving = new Map(rules.filter((rule) => rule.serving.size > 0).map((rule) => [ruleKey(rule), rule.serving]));
+  const served = new Map(rules.filter((rule) => rule.serving.size > 0).map((rule) => [ruleKey(rule), rule]));
   const stale = new Map<string, Flow>();
   for (const flow of flows) {
-    const key = ruleKey({ ...flow, protocol: 'UDP' });
-    const target = targetKey(flow.target);
-    if (serving.get(key)?.has(target) === false) stale.set(`${key} ${target}`, flow);
+    const destination = { ...flow, protocol: 'UDP' } as const;
+    const found = ruleOfConnection(served, destination, flow.target);
+    if (found === undefined || found.rule.serving.has(found.endpointKey)) continue;
+    stale.set(`${ruleKey(destination)} ${targetKey(flow.target)}`, flow);
   }
   return [...stale.values()];
 }

@@ -2,7 +2,7 @@ import { ipOf, portOf, safe, subnetOf } from '@flotilla/base';
 import type { RunCommand } from '../../command.js';
 import { checkTable } from '../../kernel-table/check-table.js';
 import { type Expressions, probeExpressions } from '../../kernel-table/kernel-options.js';
-import type { Rule } from '../../plan/rule.js';
+import { anyPort, type Rule } from '../../plan/rule.js';
 import { ruleContents, sharedContents } from './rule-contents.js';
 import { renderServicesTable, servicesTable } from './services-table.js';
 
@@ -33,7 +33,7 @@ export async function nftablesProblem(run: RunCommand, probed?: Expressions): Pr
     { podRange: subnetOf('192.0.2.0/25'), serviceRange: subnetOf('192.0.2.128/25') },
     expressions,
   );
-  const contents = [sample, { ...sample, port: portOf(81), affinityMs: 1_000 }].flatMap((rule) => [
+  const contents = [sample, { ...sample, port: portOf(81), affinityMs: 1_000 }, { ...sample, port: anyPort }].flatMap((rule) => [
     ruleContents(rule, expressions),
     ...sharedContents(rule, undefined).map(([, shared]) => shared),
   ]);
