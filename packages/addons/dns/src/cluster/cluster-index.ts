@@ -2,6 +2,7 @@ import type { EndpointSlice, Namespace, Persisted, Service } from '@flotilla/api
 import type { Clock } from '@flotilla/base';
 import { type Name, nameBytesMax } from '../wire/name.js';
 import type { Address } from './addresses.js';
+import { AliasIndex, uniteRecords } from './aliases.js';
 import type { Host, RecordSet } from './record-set.js';
 import {
   clusterAddresses,
@@ -35,6 +36,7 @@ export class ClusterIndex {
    */
   readonly #serviceNames = new Map<Address, Map<string, Set<Name>>>();
   readonly #endpointNames = new Map<Address, Map<string, Set<Name>>>();
+  readonly #aliases = new AliasIndex();
   readonly #clock: Clock;
   #changedAtMs: number;
 
@@ -68,6 +70,18 @@ export class ClusterIndex {
     return entry.endpoints.get(prefix);
   }
 
+  /**
+   * The records of the Services that have this alias.
+   * @param labels of the alias, in lower case
+   */
+  findAlias(namespace: string, labels: readonly string[]): RecordSet | undefined {
+    return uniteRecords(this.#aliases.servicesOf(namespace, labels).flatMap((name) => this.find(namespace, name, '') ?? []));
+  }
+
+  hasService(namespace: string, name: string): boolean {
+    return this.#services.get(keyOf(namespace, name))?.service !== undefined;
+  }
+
   /** The name of the Service with this cluster IP, or else the names of all endpoints with it. */
   namesOf(address: Address): readonly Name[] {
     const names = this.#serviceNames.get(address) ?? this.#endpointNames.get(address);
@@ -85,8 +99,9 @@ export class ClusterIndex {
   setService(service: Persisted<Service>): void {
     const key = keyOf(service.metadata.namespace, service.metadata.name);
     const entry = this.#entry(key);
-    if (entry.service !== undefined) this.#forgetAddresses(key, entry.service);
+    if (entry.service !== undefined) this.#forgetNames(key, entry.service);
     entry.service = service;
+    this.#aliases.add(service);
     entry.own = undefined;
     entry.endpoints = undefined;
     const name = serviceName(service.metadata.namespace, service.metadata.name, this.#naming.domain);
@@ -96,8 +111,8 @@ export class ClusterIndex {
 
   deleteService(service: Persisted<Service>): void {
     const key = keyOf(service.metadata.namespace, service.metadata.name);
-    this.#forgetAddresses(key, service);
     const entry = this.#entry(key);
+    this.#forgetNames(key, entry.service ?? service);
     entry.service = undefined;
     this.#dropEmpty(key, entry);
   }
@@ -150,7 +165,8 @@ export class ClusterIndex {
     if (entry.service === undefined && entry.slices.size === 0) this.#services.delete(key);
   }
 
-  #forgetAddresses(key: string, service: Service): void {
+  #forgetNames(key: string, service: Service): void {
+    this.#aliases.delete(service);
     for (const address of clusterAddresses(service)) deleteNames(this.#serviceNames, address, key);
   }
 }

@@ -61,8 +61,7 @@ export class ClusterZone {
    * @returns undefined if the name does not exist
    */
   #find(labels: readonly string[], name: Name): RecordSet | undefined {
-    const { cluster, domain } = this.#options;
-    const { index } = cluster;
+    const { index } = this.#options.cluster;
     const [kind, namespace, service] = labels.toReversed();
     if (kind === undefined) return this.#apex();
     if (kind === 'dns-version' && labels.length === 1) return singleRecord(recordType.txt, txtData(schemaVersion.text));
@@ -72,12 +71,23 @@ export class ClusterZone {
     if (service === undefined) return index.hasNamespace(namespace) ? noRecords : undefined;
     // CoreDNS also resolves names below a pod's, which the specification does not define.
     if (kind === 'pod') return labels.length === 3 ? this.#pod(namespace, service) : undefined;
+
+    const own = this.#ofService(namespace, service, labels, name);
+    // A Service keeps its name even while it has no records, as a headless one without ready endpoints does.
+    if (own !== undefined || (labels.length === 3 && index.hasService(namespace, service))) return own;
+    return index.findAlias(namespace, labels.slice(0, -2));
+  }
+
+  /** The records of a Service's name, or of an endpoint or port name below it. */
+  #ofService(namespace: string, service: string, labels: readonly string[], name: Name): RecordSet | undefined {
+    const { cluster, domain } = this.#options;
+    const { index } = cluster;
     // CoreDNS accepts the port and protocol of an SRV name without their underscores too. As a side effect `_` is a wildcard there, but not here.
     if (labels.length === 5) {
       const [port = '', protocol = ''] = labels.map((label) => labelOf(label.startsWith('_') ? label : `_${label}`));
       return index.find(namespace, service, port + protocol);
     }
-    const parentBytes = `.${service}.${namespace}.${kind}`.length + domain.length;
+    const parentBytes = `.${service}.${namespace}.svc`.length + domain.length;
     return index.find(namespace, service, name.slice(0, -parentBytes));
   }
 

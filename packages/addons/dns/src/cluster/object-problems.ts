@@ -1,12 +1,23 @@
-import type { EndpointSlice, Service } from '@flotilla/api';
+import { type EndpointSlice, isComposeHostName, type Service } from '@flotilla/api';
 import { parsePort } from '@flotilla/base';
 import { sliceTargetsMax } from '../limits.js';
 import { parseName } from '../wire/name.js';
 import { addressOf } from './addresses.js';
+import { aliasTexts } from './aliases.js';
 import { isTooLarge, serviceNameLabel, sliceService } from './service-records.js';
 
-/** Why a Service has no records, although the API accepted it. */
-export function serviceProblem({ spec }: Service): string | undefined {
+/** Why a Service lacks records, although the API accepted it. */
+export function serviceProblem(service: Service): string | undefined {
+  return externalNameProblem(service) ?? aliasProblem(service);
+}
+
+function aliasProblem(service: Service): string | undefined {
+  const alias = aliasTexts(service).find((text) => !isComposeHostName(text));
+  if (alias === undefined) return undefined;
+  return `the alias ${JSON.stringify(alias.slice(0, 253))} has no DNS record: use at most 253 characters, in labels of 1 to 63 letters, digits, "-" and "_"`;
+}
+
+function externalNameProblem({ spec }: Service): string | undefined {
   if (spec?.type !== 'ExternalName') return undefined;
   const { externalName = '' } = spec;
   if (addressOf(externalName) !== undefined)
