@@ -1,6 +1,7 @@
 export { bindPinned } from './bind-mount.js';
 export { chooseRuntime } from './choose-runtime.js';
 export type { CdiEdits } from './container-devices.js';
+export { type HiddenArguments, withoutHidden } from './hidden-arguments.js';
 export type { Housekeeping } from './housekeeping.js';
 export { listPids, readStat } from './local/proc.js';
 export {

@@ -1,6 +1,7 @@
 import type { Duplex, Readable, Writable } from 'node:stream';
 import type { BlobImage, ImageSelection, RequireRoom } from '@flotilla/images';
 import type { ContainerDevices } from './container-devices.js';
+import type { HiddenArguments } from './hidden-arguments.js';
 
 /**
  * The kubelet's interface to a container runtime, modelled on the Container Runtime Interface (CRI `runtime.v1`):
@@ -13,6 +14,8 @@ export interface ContainerRuntime {
   readonly version: string;
   /** True if containers have their own root file system, with `mounts` at the requested paths. */
   readonly ownRoot: boolean;
+  /** True if it applies `ContainerConfig.compose` and `hiddenArguments`. */
+  readonly appliesCompose?: boolean;
 
   /** Reports whether the runtime and the pod network are ready. The node is Ready only once both are. */
   status(): Promise<RuntimeStatus>;
@@ -68,6 +71,8 @@ export interface ContainerRuntime {
   /** All containers, including exited ones, with their uncached status. */
   listContainers(): Promise<readonly ContainerStatus[]>;
   containerStatus(containerId: string): Promise<ContainerStatus | undefined>;
+  /** The `hiddenArguments` that the container was created with. */
+  hiddenArgumentsOf?(containerId: string): HiddenArguments | undefined;
   /** Runs a command in the container until it exits. `exitCode` is undefined when it took longer than the timeout and was killed. */
   execSync(containerId: string, command: readonly string[], timeoutMs: number): Promise<ExecResult>;
   /**
@@ -265,8 +270,24 @@ export interface ContainerConfig {
   readonly resources: ContainerResources;
   /** A running container of the same pod whose PID namespace this one joins. */
   readonly targetId?: string;
+  /** Settings of a Compose service that only the image's files can resolve. */
+  readonly compose?: ComposeSettings | undefined;
+  /** Kept with the container for its probes and hooks, and removed from its status. The process does not get them as variables. */
+  readonly hiddenArguments?: HiddenArguments | undefined;
   /** Records a Warning event on the pod, for a setting that the runtime cannot apply. */
   readonly warn?: (message: string) => void;
+}
+
+/** The fields of a pod's Compose annotation that the runtime applies. */
+export interface ComposeSettings {
+  /** Replaces the image's `USER`. */
+  readonly user?: string;
+  /** Supplementary groups, by name or ID. */
+  readonly groups?: readonly string[];
+  /** Replaces the image's `STOPSIGNAL`. */
+  readonly stopSignal?: string;
+  /** The `containerPath` of each mount whose volume, while it is empty, gets what the image has there. */
+  readonly fill?: readonly string[];
 }
 
 /** The container's user and privileges. */

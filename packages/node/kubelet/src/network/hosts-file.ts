@@ -1,4 +1,4 @@
-import type { Pod } from '@flotilla/api';
+import { type Pod, parseComposePod } from '@flotilla/api';
 
 const localNames = `127.0.0.1\tlocalhost
 ::1\tlocalhost ip6-localhost ip6-loopback
@@ -15,7 +15,9 @@ fe00::2\tip6-allrouters
 export function hostsFile(pod: Pod, podIps: readonly string[], clusterDomain: string, hostsOfNode: string): string {
   const { hostNetwork, hostAliases = [] } = pod.spec;
   const aliases = hostAliases.map(({ ip, hostnames = [] }) => `${ip}\t${hostnames.join('\t')}\n`);
-  const added = aliases.length === 0 ? '' : `\n# Entries added by HostAliases.\n${aliases.join('')}`;
+  const ofAliases = aliases.length === 0 ? '' : `\n# Entries added by HostAliases.\n${aliases.join('')}`;
+  const ownNames = parseComposePod(pod.metadata.annotations)?.names ?? [];
+  const added = ownNames.flatMap((name) => podIps.map((ip) => `${ip}\t${name}\n`)).join('') + ofAliases;
   if (hostNetwork === true) return `# Kubernetes-managed hosts file (host network).\n${hostsOfNode}${added}`;
   const { hostname, domain } = podHostname(pod, clusterDomain);
   const names = domain === '' ? hostname : `${hostname}.${domain}\t${hostname}`;

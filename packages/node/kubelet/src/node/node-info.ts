@@ -23,6 +23,7 @@ export function nodeProperties(
     get runtimeVersion() {
       return `${runtime.name}://${runtime.version.replace(/^v/, '')}`;
     },
+    appliesCompose: runtime.appliesCompose === true,
     info,
     providerId: settings.providerID,
     cloud: config.cloud,

@@ -1,5 +1,6 @@
 import {
   type ContainerImage,
+  composeNames,
   declarableFeatures,
   type Node,
   type NodeAddress,
@@ -29,6 +30,8 @@ export interface NodeProperties {
   readonly labels: Readonly<Record<string, string>>;
   readonly taints: readonly Taint[];
   readonly runtimeVersion: string;
+  /** Whether the runtime applies a pod's Compose annotation. */
+  readonly appliesCompose?: boolean;
   readonly info: MachineInfo;
   /** `spec.providerID`; empty for none. */
   readonly providerId: string;
@@ -63,7 +66,8 @@ const providedIp = 'alpha.kubernetes.io/provided-node-ip';
 
 /** The Node as this kubelet registers it. */
 export function newNode(facts: NodeProperties, status: NodeStatus): Node {
-  const { name, labels, info, providerId, cloud } = facts;
+  const { name, info, providerId, cloud } = facts;
+  const { [composeNames.nodeLabel]: _, ...labels } = facts.labels;
   const taints = [...facts.taints, ...(cloud === undefined ? [] : [uninitialized])];
   return {
     apiVersion: 'v1',
@@ -77,6 +81,7 @@ export function newNode(facts: NodeProperties, status: NodeStatus): Node {
         ...labels,
         'kubernetes.io/arch': info.architecture,
         'kubernetes.io/os': 'linux',
+        ...(facts.appliesCompose && { [composeNames.nodeLabel]: 'true' }),
       },
       annotations: {
         'volumes.kubernetes.io/controller-managed-attach-detach': 'true',
@@ -88,12 +93,16 @@ export function newNode(facts: NodeProperties, status: NodeStatus): Node {
   };
 }
 
-/** Returns a patch that restores the Node's OS and architecture labels, or undefined if they are correct. */
-export function platformLabelsPatch(facts: NodeProperties, { metadata }: Node): Readonly<Record<string, string>> | undefined {
-  const wrong = Object.entries(newNode(facts, {}).metadata.labels ?? {}).filter(
-    ([key, value]) => (key === 'kubernetes.io/os' || key === 'kubernetes.io/arch') && metadata.labels?.[key] !== value,
+/** Returns a patch that corrects the labels that say what the node can run, or undefined if they are correct. */
+export function platformLabelsPatch(
+  facts: NodeProperties,
+  { metadata }: Node,
+): Readonly<Record<string, string | null>> | undefined {
+  const wanted = newNode(facts, {}).metadata.labels ?? {};
+  const wrong = ['kubernetes.io/arch', 'kubernetes.io/os', composeNames.nodeLabel].filter(
+    (key) => metadata.labels?.[key] !== wanted[key],
   );
-  return wrong.length === 0 ? undefined : Object.fromEntries(wrong);
+  return wrong.length === 0 ? undefined : Object.fromEntries(wrong.map((key) => [key, wanted[key] ?? null]));
 }
 
 /**

@@ -9,11 +9,13 @@ import type { AdmissionRejection } from './admission.js';
 export interface NodeFeatures extends Partial<RuntimeFeatures> {
   /** Whether containers have their own Linux namespaces, root file system and user. False for the `process://` runtime. */
   readonly isolation?: boolean;
+  /** Whether the runtime applies a pod's Compose annotation. */
+  readonly compose?: boolean;
 }
 
 /** @param handler of the pod's RuntimeClass */
 export async function nodeFeatures(runtime: ContainerRuntime, handler = ''): Promise<NodeFeatures> {
-  return { ...(await runtime.features?.(handler)), isolation: runtime.ownRoot };
+  return { ...(await runtime.features?.(handler)), isolation: runtime.ownRoot, compose: runtime.appliesCompose === true };
 }
 
 /**

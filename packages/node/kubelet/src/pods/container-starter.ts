@@ -13,6 +13,7 @@ import {
 import type { DeviceManager } from '../devices/device-manager.js';
 import type { ImagePuller } from '../images/image-puller.js';
 import { envFileBytesMax } from '../limits.js';
+import { composeSettings, splitArguments } from '../pod-model/compose.js';
 import { podAddresses } from '../pod-model/downward-fields.js';
 import { type ConfigSource, containerEnv } from '../pod-model/environment.js';
 import type { EventSink } from '../pod-model/event-sink.js';
@@ -149,6 +150,7 @@ export class ContainerStarter {
     const { sandbox, attempt, features = {} } = place;
     const problem = containerProblem(pod, container, features);
     if (problem !== undefined) throw new Error(problem);
+    const compose = composeSettings(pod, container, features);
     const security = containerSecurity(pod, container, this.#options.seccompDefault);
     const unfiltered = this.#options.allowsWeakIsolation ? undefined : defaultSeccompProblem(security, features);
     if (unfiltered !== undefined) throw new Error(unfiltered);
@@ -175,11 +177,12 @@ export class ContainerStarter {
     const recall = (usesConfig(container) && this.#options.recall) || uncachedRead;
     const own = await recall(pod, `env/${container.name}/${sandbox.ip}`, readEnv);
     const fromPlugins = await this.#options.devices?.prepare(pod, container);
-    const envs = [...(fromPlugins?.envs ?? []), ...own];
+    const variables = [...(fromPlugins?.envs ?? []), ...own];
+    const { envs, hiddenArguments } = splitArguments(pod, variables);
 
     const groups = [...security.supplementalGroups, ...(this.#options.volumeGroups?.(pod) ?? [])];
     const targetId = await this.#targetOf(pod, container);
-    const values = new Map(envs.map(({ name, value }) => [name, value]));
+    const values = new Map(variables.map(({ name, value }) => [name, value]));
     const lookup = (name: string) => values.get(name);
     const budget = new ExpansionBudget('the command');
 
@@ -201,6 +204,8 @@ export class ContainerStarter {
       security: { ...security, supplementalGroups: [...new Set(groups)] },
       resources: containerResources(pod, container, this.#options.cgroups),
       warn,
+      ...(compose && { compose }),
+      ...(hiddenArguments && { hiddenArguments }),
       ...(targetId === undefined ? {} : { targetId }),
     };
   }

@@ -2,7 +2,7 @@ import { type Container, durationMs, type LifecycleHandler, type Pod } from '@fl
 import { type Clock, sleep, timerMsMax } from '@flotilla/base';
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import type { EventSink } from '../pod-model/event-sink.js';
-import { check } from '../probes/check.js';
+import { check, expandCommand } from '../probes/check.js';
 import { type HttpTarget, httpGet, httpTarget } from '../probes/http-get.js';
 import { BodyError } from '../probes/http-response.js';
 
@@ -41,8 +41,14 @@ export async function runHook(
   if (handler.sleep !== undefined) return sleep(clock, Math.min(durationMs(handler.sleep.seconds), timeoutMs));
   if (handler.httpGet !== undefined) return ask(httpTarget(handler.httpGet, podIp, ports), timeoutMs, target.onFallback);
   if (handler.exec === undefined) throw new Error('tcpSocket is not supported in lifecycle hooks; use exec, httpGet or sleep');
-  const verdict = await check({ exec: handler.exec }, { runtime, containerId, podIp, ports }, timeoutMs);
-  if (!verdict.healthy) throw new Error(`command ${JSON.stringify(handler.exec.command ?? [])} failed: ${verdict.output.trim()}`);
+
+  const place = { runtime, containerId, podIp, ports };
+  const written = handler.exec.command ?? [];
+  // Kubernetes expands nothing in a hook. Only the containers of Compose pods have hidden arguments, if only an empty set.
+  const isExpanded = runtime.hiddenArgumentsOf?.(containerId) !== undefined;
+  const command = isExpanded ? expandCommand(written, container, place) : written;
+  const verdict = await check({ exec: { command } }, place, timeoutMs);
+  if (!verdict.healthy) throw new Error(`command ${JSON.stringify(written)} failed: ${verdict.output.trim()}`);
 }
 
 /**

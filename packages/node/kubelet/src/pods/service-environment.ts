@@ -1,17 +1,17 @@
-import type { Pod, Service } from '@flotilla/api';
+import { isComposePod, type Pod, type Service } from '@flotilla/api';
 import { joinHostPort } from '@flotilla/base';
 import type { EnvEntry } from '@flotilla/runtimes';
 
 /**
- * Service environment variables for the `kubernetes` Service and, unless `enableServiceLinks` is
- * false, the Services in the pod's namespace: `REDIS_MASTER_SERVICE_HOST`,
+ * Service environment variables for the `kubernetes` Service, except in a Compose pod, and, unless
+ * `enableServiceLinks` is false, the Services in the pod's namespace: `REDIS_MASTER_SERVICE_HOST`,
  * `…_SERVICE_PORT[_<NAME>]`, `…_PORT`, `…_PORT_<n>_<PROTO>[_ADDR|_PORT|_PROTO]`.
  */
 export function serviceEnv(services: Iterable<Service>, pod: Pod): EnvEntry[] {
   const links = pod.spec.enableServiceLinks !== false;
   const visible = [...services].filter(({ metadata, spec }) => {
     if (spec.clusterIP === undefined || spec.clusterIP === '' || spec.clusterIP === 'None') return false;
-    if (metadata.namespace === 'default' && metadata.name === 'kubernetes') return true;
+    if (metadata.namespace === 'default' && metadata.name === 'kubernetes') return !isComposePod(pod);
     return links && metadata.namespace === pod.metadata.namespace;
   });
   // A Service named kubernetes in the pod's namespace overrides the default one.

@@ -63,6 +63,12 @@ export async function isWritten(dir: string): Promise<boolean> {
   return (await readlink(join(dir, '..data')).catch(ignoreCodes('ENOENT', 'EINVAL'))) !== undefined;
 }
 
+/** Whether the volume is written and has all its visible names, which a write adds last. */
+export async function isComplete(dir: string): Promise<boolean> {
+  const written = await readdir(join(dir, '..data')).catch(ignoreDamage);
+  return written !== undefined && new Set(written).isSubsetOf(new Set(await readdir(dir)));
+}
+
 async function writeOne(root: PinnedPath, { path, data, mode, owner }: VolumeFile): Promise<void> {
   let dir = await root.descend('');
   for (const name of dirname(normalize(path)).split('/'))

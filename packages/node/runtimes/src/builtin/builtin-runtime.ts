@@ -19,6 +19,7 @@ import {
 import { flotillaVersion } from '@flotilla/process';
 import type { PodPath } from '@flotilla/system';
 import { unreclaimableBytes, unreclaimableBytesByPod } from '../cgroup-memory.js';
+import type { HiddenArguments } from '../hidden-arguments.js';
 import type { ContainerRecord, OciRuntime } from '../local/container-files.js';
 import type { ContainerProcess } from '../local/container-process.js';
 import type { Command } from '../local/exec.js';
@@ -96,6 +97,7 @@ export class BuiltinRuntime extends LocalRuntime {
   readonly name = 'builtin';
   readonly version = flotillaVersion;
   readonly ownRoot = true;
+  readonly appliesCompose = true;
   readonly usesBuiltInNetwork = async (): Promise<boolean> => true;
   readonly #images: ImageStore;
   readonly #imageDir: string;
@@ -219,6 +221,10 @@ export class BuiltinRuntime extends LocalRuntime {
       .catch((error: unknown) => this.options.log.warn({ err: error }, 'failed to record that an image is no longer in use'));
   }
 
+  hiddenArgumentsOf(containerId: string): HiddenArguments | undefined {
+    return this.containers.get(containerId)?.record.hiddenArguments;
+  }
+
   async containerStats(): Promise<ReadonlyMap<string, ContainerStats>> {
     return statsOf(this.containers.known());
   }
@@ -328,6 +334,7 @@ export class BuiltinRuntime extends LocalRuntime {
     const volumeImageIds = [...volumeImages.values()].map((one) => one.id);
 
     return this.#withImages(identity, [image.id, ...volumeImageIds], async () => {
+      const stopSignal = stopSignalOf(image.config, config.warn, config.compose?.stopSignal);
       if (engine === 'fallback') config.warn?.(fallbackWarning);
       const portProblem = this.#hostPorts.map((ports) => ports.problemOf(sandbox)).find(Boolean);
       if (portProblem !== undefined) config.warn?.(portProblem);
@@ -352,7 +359,8 @@ export class BuiltinRuntime extends LocalRuntime {
         rawTerminal: engine !== 'fallback',
         groups,
         sharesPids: sharesPids(namespaces),
-        stopSignal: stopSignalOf(image.config, config.warn),
+        stopSignal,
+        ...(config.hiddenArguments && { hiddenArguments: config.hiddenArguments }),
         argv: await prepareParent(engine, { id, dir, spec, groups, stdin }),
         env: programEnvironment(),
         cwd: '/',

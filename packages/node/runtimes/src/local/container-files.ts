@@ -2,6 +2,7 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { errorMessage, hasCode } from '@flotilla/base';
 import { writeFileAtomic } from '@flotilla/system/atomic-write'; // avoids loading the package index in every container's shim
+import type { HiddenArguments } from '../hidden-arguments.js';
 import type { ProcessUser } from '../runtime.js';
 import type { ProcessIdentity } from './proc.js';
 
@@ -37,6 +38,7 @@ export interface ContainerRecord {
   readonly logFilesMax: number;
   /** The stop signal; SIGTERM unless the image sets another. */
   readonly stopSignal?: NodeJS.Signals | number;
+  readonly hiddenArguments?: HiddenArguments;
   /** The image's id, in runtimes that keep images. */
   readonly imageId?: string;
   /** The IDs of the images that are mounted as volumes. */

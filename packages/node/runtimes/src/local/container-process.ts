@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { unlessDiskFull } from '../disk-full.js';
+import { withoutHidden } from '../hidden-arguments.js';
 import type { ContainerStatus } from '../runtime.js';
 import {
   type ContainerRecord,
@@ -132,7 +133,7 @@ export class ContainerProcess {
       exitCode: exit?.exitCode,
       signal: exit?.signal,
       reason: exit?.reason,
-      message: exit?.message,
+      message: exit?.message && withoutHidden(exit.message, this.record.hiddenArguments),
     };
   }
 

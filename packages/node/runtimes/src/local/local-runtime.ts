@@ -167,7 +167,7 @@ export abstract class LocalRuntime implements ContainerRuntime {
       this.containers.declareExit(container, startFailure(container.dir, this.options.clock.wallMs()));
     }
     if (container.exit?.reason === 'StartError')
-      throw new RuntimeError(container.exit.message ?? 'the container could not be started');
+      throw new RuntimeError(container.status().message ?? 'the container could not be started');
   }
 
   async stopContainer(containerId: string, deadline: StopDeadline): Promise<void> {

@@ -1,8 +1,8 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Volume } from '@flotilla/api';
+import { isComposePod, type Volume } from '@flotilla/api';
 import { removeTree } from '@flotilla/runtimes';
-import { isWritten, writeAtomically } from '../atomic-writer.js';
+import { isComplete, isWritten, writeAtomically } from '../atomic-writer.js';
 import { fingerprintOf } from '../fingerprint.js';
 import { configMapFiles, downwardFiles, type PayloadContext, projectedFiles, secretFiles, type VolumeFile } from '../payload.js';
 import { hasTmpfs, mountPodTmpfs } from '../tmpfs.js';
@@ -21,6 +21,8 @@ function filesPlugin(
     isRefreshed: true,
     handles: (volume) => filesOf(volume) !== undefined,
     async setUp(volume, dir, context) {
+      // A Compose pod mounts directories of the volume by subPath, which an update would empty.
+      if (volume.secret !== undefined && isComposePod(context.pod) && (await isComplete(dir))) return dir;
       try {
         const files = (await filesOf(volume)?.(context)) ?? [];
         if (context.isRunning && context.fingerprints.get(dir) === fingerprintOf(dir, files)) return dir;

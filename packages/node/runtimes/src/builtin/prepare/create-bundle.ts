@@ -3,7 +3,6 @@ import type { StoredImage } from '@flotilla/images';
 import { writeJson } from '../../local/container-files.js';
 import { containerMarkOf } from '../../local/container-mark.js';
 import type { ContainerIdentity } from '../../local/local-runtime.js';
-import { checkNonRoot } from '../../non-root.js';
 import { podCgroupPath } from '../../pod-cgroups.js';
 import type { ContainerConfig } from '../../runtime.js';
 import type { NodeSetup } from '../node-setup.js';
@@ -12,18 +11,18 @@ import { containerSpec, type SpecConfig } from '../oci/container-spec.js';
 import type { ResolvedMount } from '../oci/mounts.js';
 import { configFile, type Namespace, rootfsName, type Spec, stagedPath } from '../oci/spec.js';
 import { appArmorProfile } from './apparmor.js';
+import { containerUser } from './container-user.js';
 import { hostDevices } from './devices.js';
 import { MountStage } from './id-mapped-mounts.js';
 import { mountImageVolumes } from './image-mounts.js';
-import { findUser } from './image-user.js';
 import { withPluginDevices } from './plugin-devices.js';
 import { mountRootfs, readAccountFile } from './rootfs.js';
 import { readSeccompProfile } from './seccomp-profile.js';
 import { relabel, seLinuxLabels } from './selinux.js';
-import { copyDeclaredVolumes, resolveMounts } from './volumes.js';
+import { copyDeclaredVolumes, fillVolumes, resolveMounts } from './volumes.js';
 
 export interface BundleRequest extends ContainerIdentity {
-  readonly config: SpecConfig & Pick<ContainerConfig, 'mounts' | 'devices' | 'warn'>;
+  readonly config: SpecConfig & Pick<ContainerConfig, 'mounts' | 'devices' | 'compose' | 'warn'>;
   readonly image: StoredImage;
   /** The images of the container's image volumes, by reference. */
   readonly volumeImages?: ReadonlyMap<string, StoredImage>;
@@ -49,8 +48,8 @@ export async function createBundle(request: BundleRequest, node: NodeSetup): Pro
 
   const imageUser = image.config.User ?? '';
   const accounts = { passwd: readAccountFile(rootfs, '/etc/passwd'), group: readAccountFile(rootfs, '/etc/group') };
-  const user = findUser({ ...security, ...accounts, imageUser });
-  checkNonRoot(config, imageUser, user.uid);
+  const user = containerUser(config, { ...accounts, imageUser });
+  await fillVolumes(rootfs, config, idRange?.hostId ?? 0);
 
   const images = request.volumeImages ?? new Map();
   const fromImages = [

@@ -30,8 +30,8 @@ export interface UserRequest {
  */
 export function findUser(request: UserRequest): ContainerUser {
   const [userText = '', groupText] = request.imageUser.split(':');
-  const users = parse(request.passwd);
-  const groups = parse(request.group);
+  const users = parseAccounts(request.passwd);
+  const groups = parseAccounts(request.group);
   const wanted = request.runAsUser === undefined ? userText || '0' : String(request.runAsUser);
   // Match a numeric user against the UID field only, never against a user name.
   const entry = users.find((line) => line[/^\d+$/.test(wanted) ? 2 : 0] === wanted);
@@ -52,13 +52,13 @@ export function findUser(request: UserRequest): ContainerUser {
   };
 }
 
-function groupId(text: string, groups: readonly (readonly string[])[]): number {
+export function groupId(text: string, groups: readonly (readonly string[])[]): number {
   const found = groups.find(([name]) => name === text)?.[2] ?? text;
   if (!/^\d+$/.test(found)) throw new RuntimeError(`unable to find group ${text}: no matching entries in group file`);
   return Number(found);
 }
 
-function parse(text: string): readonly (readonly string[])[] {
+export function parseAccounts(text: string): readonly (readonly string[])[] {
   return text
     .split('\n')
     .map((line) => line.trim().split(':'))

@@ -1,9 +1,10 @@
 import { chmodSync, chownSync, existsSync, mkdirSync, renameSync, rmdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
+import { errorMessage } from '@flotilla/base';
 import type { ImageConfig } from '@flotilla/images';
 import { lockedOptions, readMounts, shareMountOf } from '../../mount-table.js';
 import { entryAt } from '../../resolve-in-root.js';
-import type { Mount } from '../../runtime.js';
+import { type ContainerConfig, type Mount, RuntimeError } from '../../runtime.js';
 import { volumeAccess } from '../../volume-access/volume-access.js';
 import { copyCommand } from '../coreutils.js';
 import type { Host } from '../oci/host.js';
@@ -44,6 +45,30 @@ async function copyEntry(source: string, target: string): Promise<void> {
   await runProgram(copyCommand(dirname(source), [basename(source)], staging));
   renameSync(join(staging, basename(source)), target);
   rmdirSync(staging);
+}
+
+/**
+ * Gives each empty volume of `compose.fill` what the image has at its mount path.
+ * @param rootId the ID that the image's root has in `rootfs`
+ */
+export async function fillVolumes(
+  rootfs: string,
+  { mounts, compose, warn }: Pick<ContainerConfig, 'mounts' | 'compose' | 'warn'>,
+  rootId: number,
+): Promise<void> {
+  for (const { hostPath, containerPath } of mounts) {
+    if (!compose?.fill?.includes(containerPath)) continue;
+    const inImage = pathInRootfs(rootfs, containerPath);
+    const source = entryAt(inImage)?.isDirectory() ? inImage : undefined;
+    try {
+      const omissions = await volumeAccess.run({ paths: [hostPath], isWalk: true }, 'fillVolume', hostPath, source, rootId);
+      for (const omission of omissions) warn?.(`the volume at ${containerPath} lacks ${omission}`);
+    } catch (error) {
+      throw new RuntimeError(`failed to fill the volume at ${containerPath} from the image: ${errorMessage(error)}`, {
+        cause: error,
+      });
+    }
+  }
 }
 
 /**
