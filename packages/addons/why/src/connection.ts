@@ -2,7 +2,7 @@ import { isReady, type NetworkPolicy, type Persisted, type Pod, resourceTypes } 
 import { type Analysis, type Finding, finding, group, refOf } from './finding.js';
 import { isOwnNetworkFault } from './infrastructure/pod-network.js';
 import { probeProblems } from './infrastructure/probes.js';
-import { type Backend, followBackend, servicePortOf } from './kinds/backend.js';
+import { type Backend, followBackend, hasUndeclaredPorts, servicePortOf } from './kinds/backend.js';
 import { analysePod } from './kinds/pod.js';
 import { analyseService, containerPorts, podsOf, targetPortOf } from './kinds/service.js';
 import { blockingPolicies, type Peer } from './network-policies.js';
@@ -95,7 +95,7 @@ function policyProblems(view: View, pod: Persisted<Pod>, to: Backend): readonly 
 
   const servicePort =
     servicePortOf(service, to.port) ??
-    (typeof to.port === 'number' && service.spec.clusterIP === 'None' ? { port: to.port } : undefined);
+    (typeof to.port === 'number' && hasUndeclaredPorts(service) ? { port: to.port } : undefined);
   if (servicePort === undefined) return [];
 
   const protocol = servicePort.protocol ?? 'TCP';

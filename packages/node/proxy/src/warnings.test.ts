@@ -7,7 +7,7 @@ import { WarningReporter } from './warnings.js';
 test('only a warning that is followed up is repeated while it lasts, and resolved afterwards', async () => {
   const clock = new ManualClock();
   const events: string[] = [];
-  const followUp = { reason: 'Held', clock, resolved: () => events.push('Resolved') };
+  const followUp = { reasons: ['Held'], clock, resolved: () => events.push('Resolved') };
   const reporter = new WarningReporter((_, reason) => events.push(reason), silentLogger, followUp);
   const object = { apiVersion: 'v1', kind: 'Service', metadata: { name: 'git' } };
   const warnings = ['Held', 'Other'].map((reason) => ({ object, reason, message: '' }));

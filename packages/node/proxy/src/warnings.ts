@@ -14,7 +14,7 @@ export type EmitWarning = (object: Persisted, reason: string, message: string) =
 
 /** Keeps the events of some warnings current, so that `flotilla why` can tell whether they still apply. */
 export interface FollowUp {
-  readonly reason: string;
+  readonly reasons: readonly string[];
   readonly clock: Clock;
   resolved(object: Persisted, message: string): void;
 }
@@ -54,7 +54,7 @@ export class WarningReporter {
     if (isDue) this.#repeatedMs = nowMs;
 
     for (const [key, { object, reason, message }] of this.#current) {
-      if (reason !== followUp.reason) continue;
+      if (!followUp.reasons.includes(reason)) continue;
       if (!next.has(key)) followUp.resolved(stored(object), message);
       else if (isDue) this.#emit(stored(object), reason, message);
     }

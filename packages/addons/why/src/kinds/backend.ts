@@ -1,7 +1,8 @@
-import { type Persisted, resourceTypes, type Service, type ServicePort } from '@flotilla/api';
+import { hasAllPorts, type Persisted, resourceTypes, type Service, type ServicePort } from '@flotilla/api';
 import { attributeTo, type Finding, finding, refKey, refOf } from '../finding.js';
 import { didYouMean, flag, kubectl, listText } from '../text.js';
 import { namesOf, type View } from '../view.js';
+import { missingAllPorts } from './proxy-warnings.js';
 import { backendProblems } from './service.js';
 
 export interface Backend {
@@ -13,6 +14,11 @@ export interface Backend {
 
 export function servicePortOf({ spec }: Service, port: Backend['port']): ServicePort | undefined {
   return spec.ports?.find((servicePort) => port === undefined || servicePort.port === port || servicePort.name === port);
+}
+
+/** Whether a pod may use ports that the Service does not declare. An Ingress or a route never may. */
+export function hasUndeclaredPorts(service: Service): boolean {
+  return service.spec.clusterIP === 'None' || hasAllPorts(service);
 }
 
 /** Follows a reference to a Service port, from an Ingress, an HTTPRoute or a client pod. */
@@ -42,6 +48,8 @@ export function followBackend(view: View, from: Persisted, { namespace, name, po
 
   const servicePort = servicePortOf(service, port);
   if (servicePort !== undefined) return attributeTo(from, backendProblems(view, service, [servicePort]));
+  if (from.kind === 'Pod' && hasAllPorts(service) && typeof port === 'number')
+    return attributeTo(from, [...missingAllPorts(view, service), ...backendProblems(view, service, [])]);
   if (service.spec.type === 'ExternalName' || service.spec.clusterIP === 'None')
     return attributeTo(from, backendProblems(view, service, []));
 

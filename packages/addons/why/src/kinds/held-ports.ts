@@ -1,8 +1,8 @@
 import { type Event, type Persisted, type Pod, resourceTypes, type Service } from '@flotilla/api';
 import { type Finding, finding, refKey, refOf } from '../finding.js';
-import { notEnforcedSeconds } from '../limits.js';
 import { listText } from '../text.js';
-import { eventsOf, eventTime, isRecent, type View } from '../view.js';
+import type { View } from '../view.js';
+import { currentProxyWarnings } from './proxy-warnings.js';
 
 /** A proxy's event has the node and the port only in its text, which differs between the nftables and the userspace mode. */
 const heldPortMessages = [
@@ -19,7 +19,9 @@ interface HeldPort {
 /** The ports of a LoadBalancer Service on which a program of a node listens, so that the node does not forward them. */
 export function heldPorts(view: View, service: Persisted<Service>, pods: readonly Pod[]): readonly Finding[] {
   if (service.spec.type !== 'LoadBalancer') return [];
-  const held = currentlyHeld(view, service).filter(({ node }) => view.get(resourceTypes.nodes, undefined, node) !== null);
+  const held = currentProxyWarnings(view, service, 'SyncLoadBalancerFailed')
+    .flatMap(parseHeldPort)
+    .filter(({ node }) => view.get(resourceTypes.nodes, undefined, node) !== null);
 
   return (service.spec.ports ?? []).flatMap(({ port, protocol = 'TCP' }) => {
     const name = `${port}/${protocol}`;
@@ -35,21 +37,6 @@ export function heldPorts(view: View, service: Persisted<Service>, pods: readonl
       command: `sudo ss -lnp --${protocol.toLowerCase()} sport = :${port}`,
     });
   });
-}
-
-/** A proxy repeats its warning while that applies, and then quotes it in the event `Resolved`. */
-function currentlyHeld(view: View, service: Persisted<Service>): readonly HeldPort[] {
-  const events = eventsOf(view, service).filter((event) => isRecent(view, eventTime(event), notEnforcedSeconds));
-  const resolutions = events.filter(({ reason }) => reason === 'Resolved');
-  return events
-    .filter(({ reason }) => reason === 'SyncLoadBalancerFailed')
-    .filter((warning) => !resolutions.some((resolution) => resolves(resolution, warning)))
-    .flatMap(parseHeldPort);
-}
-
-function resolves(resolution: Event, warning: Event): boolean {
-  const isLater = Date.parse(eventTime(resolution)) >= Date.parse(eventTime(warning));
-  return isLater && resolution.message?.endsWith(`: ${warning.message}`) === true;
 }
 
 function parseHeldPort({ message = '' }: Event): readonly HeldPort[] {

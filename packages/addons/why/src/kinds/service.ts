@@ -1,4 +1,5 @@
 import {
+  hasAllPorts,
   isReady,
   matchesLabelSelector,
   type Persisted,
@@ -18,6 +19,7 @@ import { conditionOf, isRecent, lastWarning, secondsSince, type View } from '../
 import { controllerOf, workloadOf } from '../workloads.js';
 import { heldPorts } from './held-ports.js';
 import { analysePod } from './pod.js';
+import { missingAllPorts } from './proxy-warnings.js';
 import { analyseDeployment, analyseReplicated } from './workload.js';
 
 export function analyseService(view: View, service: Persisted<Service>): Analysis {
@@ -25,12 +27,19 @@ export function analyseService(view: View, service: Persisted<Service>): Analysi
   if (spec.type === 'ExternalName')
     return { summary: `Service ${metadata.name} is an alias for ${spec.externalName}.`, findings: [] };
   const ready = hasSelector(service) ? podsOf(view, service)?.filter(isReady).length : manualEndpoints(view, service);
-  const backends = backendProblems(view, service, spec.ports ?? []).map((found) =>
+  // Such a Service exists for its name. Its declared ports say nothing about where its pods listen.
+  const ports = hasAllPorts(service) ? [] : (spec.ports ?? []);
+  const backends = backendProblems(view, service, ports).map((found) =>
     mayBeUnused(view, service, found) ? asNormal(found) : found,
   );
   return {
     summary: `Service ${metadata.name} has ${ready === undefined ? 'an unknown number of endpoints' : count(ready, 'ready endpoint')}.`,
-    findings: [...backends, ...noAddress(view, service), ...heldPorts(view, service, podsOf(view, service) ?? [])],
+    findings: [
+      ...backends,
+      ...noAddress(view, service),
+      ...missingAllPorts(view, service),
+      ...heldPorts(view, service, podsOf(view, service) ?? []),
+    ],
   };
 }
 

@@ -1,9 +1,10 @@
-import { type ContainerStateTerminated, type Persisted, type Pod, type Probe, parseQuantity } from '@flotilla/api';
+import { type ContainerStateTerminated, isComposePod, type Persisted, type Pod, type Probe, parseQuantity } from '@flotilla/api';
 import { type Finding, finding, refInSameNamespace } from '../finding.js';
 import { controllerGraceSeconds, recoveredSeconds, stableRunSeconds } from '../limits.js';
 import { count, flag, kubectl, patchCommand } from '../text.js';
 import { eventsOf, eventTime, isRecent, secondsSince, type View } from '../view.js';
 import { workloadCommand, workloadScope } from '../workloads.js';
+import { composeServiceText, failedFill, healthyWithinSeconds } from './compose.js';
 import { deviceProblem } from './devices.js';
 import { exitsWithError, logEvidence } from './exit.js';
 import { imageProblem, imageReasons } from './image.js';
@@ -61,9 +62,13 @@ const otherWaitingReasons: readonly string[] = [
   'RunContainerError',
 ];
 
-function notCreated({ view, pod, status, title }: Subject): Cause | undefined {
+function notCreated(subject: Subject): Cause | undefined {
+  const { view, pod, status, title } = subject;
   const { reason = '', message = '' } = status.state?.waiting ?? {};
   if (otherWaitingReasons.includes(reason)) return undefined;
+
+  const fill = failedFill(subject, message);
+  if (fill !== undefined) return fill;
 
   const [, key, kind = '', name = ''] = /couldn't find key (\S+) in (Secret|ConfigMap) \S+\/(\S+)/.exec(message) ?? [];
   if (key !== undefined) {
@@ -142,11 +147,13 @@ function killedByProbe(subject: Subject, message: string, evidence: readonly (st
   };
 }
 
-function exitsImmediately({ title }: Subject): Cause {
+function exitsImmediately({ pod, title }: Subject): Cause {
   return {
     reason: 'ExitsImmediately',
     cause: `${title} exits with code 0 and is restarted, because restartPolicy is Always`,
-    fix: 'Run a process that stays in the foreground, or use a Job for a task that finishes.',
+    fix: isComposePod(pod)
+      ? `For a task that finishes, set "x-flotilla: { job: true }" on ${composeServiceText(pod)}. Otherwise run a process that stays in the foreground.`
+      : 'Run a process that stays in the foreground, or use a Job for a task that finishes.',
   };
 }
 
@@ -201,7 +208,7 @@ function outOfMemory({ view, pod, container, title }: Subject, restarts: string 
 }
 
 function notReady(subject: Subject): Cause | undefined {
-  const { view, container, status, title } = subject;
+  const { view, pod, container, status, title } = subject;
   if (status.state?.running === undefined || status.ready) return undefined;
   const isStartup = status.started === false;
   // A container that has just started is not judged by the events of an earlier run.
@@ -211,7 +218,11 @@ function notReady(subject: Subject): Cause | undefined {
   if (message === undefined) return undefined;
 
   const probe = isStartup ? container.startupProbe : container.readinessProbe;
-  const isNormal = status.restartCount === 0 && isRecent(view, startedAt, startSeconds(container));
+  const allowedSeconds = isStartup ? healthyWithinSeconds(pod, container) : undefined;
+  const isNormal =
+    allowedSeconds === undefined
+      ? status.restartCount === 0 && isRecent(view, startedAt, startSeconds(pod, container))
+      : isRecent(view, startedAt, allowedSeconds);
   const loopback = loopbackProbe(subject, probe, message, false);
   if (loopback !== undefined) return { isNormal, ...loopback };
 
@@ -221,10 +232,16 @@ function notReady(subject: Subject): Cause | undefined {
     isNormal,
     cause: `${title} fails its ${isStartup ? 'startup' : 'readiness'} probe${failure}`,
     evidence: [evidence],
-    fix: isRefused(message)
-      ? "Check the application's log, and that it listens on the probe's port on 0.0.0.0, not 127.0.0.1."
-      : "Check the application's log and what it depends on. If it works, correct the probe's port, path or command.",
+    fix: probeFix(pod, message),
   };
+}
+
+function probeFix(pod: Pod, message: string): string {
+  if (isComposePod(pod))
+    return `Check the application's log and what it depends on. If it works or only starts slowly, correct the healthcheck of ${composeServiceText(pod)}, or raise its start_period.`;
+  return isRefused(message)
+    ? "Check the application's log, and that it listens on the probe's port on 0.0.0.0, not 127.0.0.1."
+    : "Check the application's log and what it depends on. If it works, correct the probe's port, path or command.";
 }
 
 /** An init container that keeps running, typically while it waits for a dependency. */

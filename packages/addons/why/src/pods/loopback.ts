@@ -59,7 +59,7 @@ export function loopbackPort(view: View, pod: Persisted<Pod>, port: number): rea
     const binding = bindingOf(view, pod, container, port, false);
     if (binding === undefined) continue;
     const startedAt = pod.status?.containerStatuses?.find(({ name }) => name === container.name)?.state?.running?.startedAt;
-    const isNormal = isRecent(view, startedAt, binding.isLogged ? controllerGraceSeconds : startSeconds(container));
+    const isNormal = isRecent(view, startedAt, binding.isLogged ? controllerGraceSeconds : startSeconds(pod, container));
     return [finding(pod, { ...causeOf(view, pod, container, port, binding), isNormal })];
   }
   return [];

@@ -1,6 +1,7 @@
 import {
   claimNamesOf,
   compareQuantities,
+  composeNames,
   type Draft,
   isReady,
   matchesTerm,
@@ -59,14 +60,22 @@ export function schedulingProblems(view: View, pod: Persisted<Pod>): readonly Fi
   if (stranded.length > 0) return stranded;
 
   const nodes = view.list(resourceTypes.nodes) ?? [];
-  const selected = nodes.filter(({ metadata }) =>
-    Object.entries(pod.spec.nodeSelector ?? {}).every(([key, value]) => metadata.labels?.[key] === value),
-  );
+  const hasLabels = ({ metadata }: Node, selector: PodSpec['nodeSelector'] = {}) =>
+    Object.entries(selector).every(([key, value]) => metadata.labels?.[key] === value);
+  const selected = nodes.filter((node) => hasLabels(node, pod.spec.nodeSelector));
   const volumes = volumesOf(view, pod).map(({ volume }) => volume);
   const terms = pod.spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
-  const candidates = selected.filter(
-    (node) => volumes.every((volume) => canReach(node, volume)) && (terms?.some((term) => matchesTerm(term, node)) ?? true),
-  );
+  const isAllowed = (node: Persisted<Node>) =>
+    volumes.every((volume) => canReach(node, volume)) && (terms?.some((term) => matchesTerm(term, node)) ?? true);
+  const candidates = selected.filter(isAllowed);
+
+  const { [composeNames.nodeLabel]: composeLabel, ...otherLabels } = pod.spec.nodeSelector ?? {};
+  if (composeLabel === 'true' && !candidates.some((node) => obstaclesOn(node, pod).every(isConditionTaint))) {
+    const unable = nodes.filter(
+      (node) => hasLabels(node, otherLabels) && isAllowed(node) && obstaclesOn(node, pod).every(isConditionTaint),
+    );
+    if (unable.length > 0) return report(noComposeNode(pod, unable));
+  }
 
   const own = nodes.length > 0 && selected.length === 0 ? noSelectedNode(pod, nodes) : tooLarge(view, pod, selected);
   if (own !== undefined) return report({ ...own, evidence: [...(own.evidence ?? []), `Scheduler: ${message}`] });
@@ -99,6 +108,19 @@ function notAttempted(view: View, pod: Persisted<Pod>): Cause | undefined {
     ...(schedulerName === 'default-scheduler'
       ? { fix: 'Check that a scheduler is running.', command: 'flotilla status' }
       : { fix: 'Start that scheduler, or remove schedulerName from the pod spec.' }),
+  };
+}
+
+/** @param nodes those that would take the pod if they had the label. Their kubelets remove one that is set by hand. */
+function noComposeNode({ metadata }: Persisted<Pod>, nodes: readonly Persisted<Node>[]): Cause {
+  const described = nodes.map(
+    (node) => `${node.metadata.name} (${node.status?.nodeInfo?.containerRuntimeVersion ?? 'unknown runtime'})`,
+  );
+  return {
+    reason: 'NoComposeNode',
+    cause: `Pod ${metadata.name} comes from a Compose file, but no node that it can use runs such pods`,
+    evidence: [`Without the label ${composeNames.nodeLabel}: ${listText(described)}`],
+    fix: 'Upgrade Flotilla on such a node, and let it use the built-in runtime. Its kubelet then sets the label.',
   };
 }
 

@@ -1,4 +1,4 @@
-import type { Pod } from '@flotilla/api';
+import { isComposePod, type Pod } from '@flotilla/api';
 
 /** Runtimes report these failures only as text. The first pattern that matches applies. */
 const fixes: readonly (readonly [message: RegExp, fix: string])[] = [
@@ -23,6 +23,17 @@ const fixes: readonly (readonly [message: RegExp, fix: string])[] = [
   ],
   [/OOM-killed|memory limit.* too low/i, 'Raise the memory limit, which is too low to start the container.'],
   [/unable to find (user|group)/, 'Set securityContext.runAsUser and runAsGroup to numbers, or add that user to the image.'],
+];
+
+/** These come first for a Compose pod, whose owner edits no securityContext. */
+const composeFixes: typeof fixes = [
+  [
+    /unable to find (user|group)|group ID \d+ is too large/,
+    'In the Compose file, set "user" and "group_add" to numbers, or to names that the image has.',
+  ],
+  [/stop signal .* is not a signal/, 'Correct "stop_signal" in the Compose file.'],
+  [/cannot apply the annotation/, 'Switch its node to the built-in runtime, or run the pod on a node that has it.'],
+  [/the annotation \S+ is invalid/, 'Deploy the Compose file again, with the version of Flotilla that the nodes run.'],
 ];
 
 /** @returns undefined unless the message says that the pod's node has run out of something */
@@ -51,7 +62,7 @@ export function startFix(pod: Pod, message = ''): string {
   return (
     nodeShortageFix(pod, message) ??
     isolationFix(pod, message) ??
-    fixes.find(([pattern]) => pattern.test(message))?.[1] ??
+    [...(isComposePod(pod) ? composeFixes : []), ...fixes].find(([pattern]) => pattern.test(message))?.[1] ??
     `The application has not run. If the error names a setting of the pod, correct it. Otherwise run "flotilla doctor" on node ${pod.spec.nodeName}.`
   );
 }

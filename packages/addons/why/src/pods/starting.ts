@@ -4,9 +4,14 @@ import { settlingSeconds, slowSettlingSeconds } from '../limits.js';
 import { kubectlOn } from '../text.js';
 import { eventsOf, eventTime, isRecent, type View } from '../view.js';
 import { workloadScope } from '../workloads.js';
+import { healthyWithinSeconds } from './compose.js';
 
 /** How long a container may run before it is ready. A startup probe says how long its owner expects the start to take. */
-export function startSeconds({ startupProbe, readinessProbe }: Container): number {
+export function startSeconds(pod: Pod, container: Container): number {
+  const declared = healthyWithinSeconds(pod, container);
+  if (declared !== undefined) return Math.max(settlingSeconds, declared);
+
+  const { startupProbe, readinessProbe } = container;
   const delay = Math.max(startupProbe?.initialDelaySeconds ?? 0, readinessProbe?.initialDelaySeconds ?? 0);
   const startup = (startupProbe?.failureThreshold ?? 0) * (startupProbe?.periodSeconds ?? 0);
   return delay + Math.max(settlingSeconds, Math.min(startup, slowSettlingSeconds));
@@ -18,7 +23,7 @@ export function isStarting(view: View, pod: Persisted<Pod>): boolean {
   const statuses = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
   const hasNewContainer = [...(spec.initContainers ?? []), ...spec.containers].some((container) => {
     const state = statuses.find(({ name, restartCount }) => name === container.name && restartCount === 0)?.state;
-    return isRecent(view, state?.running?.startedAt ?? state?.terminated?.finishedAt, startSeconds(container));
+    return isRecent(view, state?.running?.startedAt ?? state?.terminated?.finishedAt, startSeconds(pod, container));
   });
   const hasNewImage = eventsOf(view, pod).some((event) => event.reason === 'Pulled' && isRecent(view, event.firstTimestamp));
   return hasNewContainer || (status?.phase === 'Pending' && hasNewImage);

@@ -132,7 +132,7 @@ export class ServiceRules {
       onTranslating: (rules, unreachable) => avoidance.applied(rules, unreachable),
       warn,
       followUp: {
-        reason: 'SyncLoadBalancerFailed',
+        reasons: ['SyncLoadBalancerFailed', 'AllPortsNotProxied'],
         clock: context.clock,
         resolved: (service, message) => recorder.normal(service, 'Resolved', `No longer applies: ${message}`),
       },

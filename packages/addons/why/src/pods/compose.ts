@@ -1,0 +1,34 @@
+import { type Container, composeNames, type Pod, parseComposePod } from '@flotilla/api';
+import { nodeShortageFix } from './start-advice.js';
+import type { Cause, Subject } from './subject.js';
+
+/** How long the startup probe of a Compose pod's container may fail. Undefined if the pod does not say. */
+export function healthyWithinSeconds({ metadata }: Pod, { startupProbe }: Container): number | undefined {
+  try {
+    return startupProbe && parseComposePod(metadata.annotations)?.healthyWithinSeconds;
+  } catch {
+    return undefined; // The kubelet reports a malformed annotation in the container's status.
+  }
+}
+
+/** How messages refer to the pod's service. */
+export function composeServiceText({ metadata }: Pod): string {
+  const name = metadata.labels?.[composeNames.serviceLabel];
+  return `${name === undefined ? 'its service' : `the service "${name}"`} in the Compose file`;
+}
+
+/** @param message of a container that could not be created */
+export function failedFill({ pod, title }: Subject, message: string): Cause | undefined {
+  const [, path, error = ''] = /^failed to fill the volume at (.*?) from the image: (.*)/s.exec(message) ?? [];
+  if (path === undefined) return undefined;
+  const isFull = /\b(ENOSPC|EDQUOT)\b/.test(error);
+  return {
+    reason: 'VolumeNotFilled',
+    cause: `${title} cannot start, because the image's files at ${path} cannot be copied into its empty volume`,
+    evidence: [error],
+    fix: isFull
+      ? `Enlarge the volume, or free disk space on node ${pod.spec.nodeName}. The copy is then repeated.`
+      : (nodeShortageFix(pod, error) ??
+        `Make the volume writable for its node, or set "nocopy: true" under "volume" in that mount of ${composeServiceText(pod)}.`),
+  };
+}
