@@ -71,6 +71,27 @@ test('required anti-affinity places one pod per host, and a fourth pod waits for
   assert.deepEqual(Object.values(cluster.counts()), [1, 1, 1, 1]);
 });
 
+test('required anti-affinity waits for a terminating pod, and retries as soon as it is gone', async (t) => {
+  const cluster = setUp(t, 1);
+  const term = { labelSelector: { matchLabels: { app: 'web' } }, topologyKey: 'kubernetes.io/hostname' };
+  const spec = { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } } };
+  const old = web(0, { spec: { ...spec, nodeName: 'n0' } });
+  cluster.create(old);
+  const terminating = { ...old, metadata: { ...old.metadata, deletionTimestamp: '2026-01-01T00:00:30Z' } };
+  cluster.pods.set('web-0', terminating);
+  cluster.scheduler.placedPodChanged(old, terminating);
+
+  cluster.create(web(1, { spec }));
+  await cluster.settle();
+  cluster.clock.advance(30_000);
+  await cluster.settle();
+  assert.equal(cluster.nodeOf('web-1'), '');
+
+  cluster.delete('web-0');
+  await cluster.settle();
+  assert.equal(cluster.nodeOf('web-1'), 'n0');
+});
+
 test('without nodes a pod waits, and is placed when one appears', async (t) => {
   const cluster = setUp(t, 0);
   cluster.create(web(1));

@@ -8,6 +8,7 @@ import { nameOf } from '../wire/name.js';
 import { addressOf } from './addresses.js';
 import { ClusterIndex } from './cluster-index.js';
 import { ClusterZone } from './cluster-zone.js';
+import { serviceProblem } from './object-problems.js';
 import { podAddresses } from './watch-cluster.js';
 
 type Type = keyof typeof recordType;
@@ -259,4 +260,52 @@ test('a headless Service is an alias of its ready FQDN endpoint', () => {
   const endpoints = [{ addresses: ['a.example.com'], conditions: { ready: false } }, { addresses: ['b.example.com'] }];
   index.setSlice(slice('far', 'far', { addressType: 'FQDN', endpoints }));
   assert.deepEqual(ask('far.default.svc.cluster.local'), ['NOERROR', 'far.default.svc.cluster.local 30 CNAME b.example.com']);
+});
+
+function withAliases(of: Persisted<Service>, aliases: string): Persisted<Service> {
+  return { ...of, metadata: { ...of.metadata, annotations: { 'flotilla.local/aliases': aliases } } };
+}
+
+function setUpAliases() {
+  const { index, ask } = setUp();
+  const addresses = (name: string, namespace = 'default') =>
+    (ask(`${name}.${namespace}.svc.cluster.local`) ?? [])
+      .flatMap((line) => / A (.*)/.exec(line)?.[1] ?? [])
+      .sort()
+      .join();
+  return { index, addresses };
+}
+
+test('an alias resolves like its Service, in its namespace, until it is removed', () => {
+  const { index, addresses } = setUpAliases();
+  index.setService(withAliases(web, 'Plausible_DB, db.internal,a.b.c,bad name,a..b'));
+  for (const name of ['plausible_db', 'PLAUSIBLE_db', 'db.internal', 'a.b.c']) assert.equal(addresses(name), '10.96.0.7', name);
+  assert.equal(addresses('plausible_db', 'other'), '');
+
+  index.setService(withAliases(web, 'a.b.c'));
+  assert.deepEqual([addresses('plausible_db'), addresses('a.b.c')], ['', '10.96.0.7']);
+  index.deleteService(web);
+  index.setService(web);
+  assert.equal(addresses('a.b.c'), '');
+});
+
+test('the name of a Service or an endpoint wins over an alias', () => {
+  const { index, addresses } = setUpAliases();
+  index.setService(withAliases(web, 'plain,empty,db-0.db,other.db'));
+  assert.deepEqual(
+    ['plain', 'empty', 'db-0.db', 'other.db'].map((name) => addresses(name)),
+    ['10.96.0.8', '', '10.244.2.1', '10.96.0.7'],
+  );
+});
+
+test('an alias of several Services has all their addresses', () => {
+  const { index, addresses } = setUpAliases();
+  const external = service('ext', { type: 'ExternalName', externalName: 'www.example.com' });
+  for (const one of [web, db, external]) index.setService(withAliases(one, 'shared'));
+  assert.equal(addresses('shared'), '10.244.2.1,10.244.2.2,10.96.0.7');
+});
+
+test('a bad alias is reported', () => {
+  assert.match(serviceProblem(withAliases(web, 'good,bad name')) ?? '', /^the alias "bad name" has no DNS record/);
+  assert.equal(serviceProblem(withAliases(web, 'good_one, a.b,')), undefined);
 });

@@ -33,10 +33,10 @@ export class Sockets {
   }
 
   /** Answers every datagram with `<answer> <datagram>`. */
-  async serveUdp(host: string, answer: string): Promise<Target> {
+  async serveUdp(host: string, answer: string, port = 0): Promise<Target> {
     const socket = createSocket('udp4');
     socket.on('message', (text, from) => socket.send(`${answer} ${text}`, from.port, from.address));
-    socket.bind(0, host);
+    socket.bind(port, host);
     await once(socket, 'listening');
     this.#servers.add(socket);
     return target(host, socket.address().port);

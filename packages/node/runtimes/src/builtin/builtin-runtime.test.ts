@@ -13,6 +13,7 @@ import { stopAllContainers } from '../stop-all.js';
 import { logTexts, pod, run, shell, untilLog, untilState } from '../testing/runtime-contract.js';
 import { cgroupNameOf, removeCgroups } from './cgroups.js';
 import { kernelAtLeast } from './oci/host.js';
+import { composeSuite } from './testing/compose-suite.js';
 import { deviceSuite } from './testing/device-suite.js';
 import { fullDiskSuite } from './testing/full-disk-suite.js';
 import { mountSuite } from './testing/mount-suite.js';
@@ -22,7 +23,8 @@ import { cgroups, openSubject, outputWith, testEngine } from './testing/subject.
 import { userNamespaceSuite } from './testing/user-namespace-suite.js';
 
 const test = testEngine('runc', program('runc'));
-for (const suite of [fullDiskSuite, processSuite, mountSuite, deviceSuite, ociSuite, userNamespaceSuite]) suite(test);
+for (const suite of [fullDiskSuite, processSuite, mountSuite, deviceSuite, ociSuite, userNamespaceSuite, composeSuite])
+  suite(test);
 
 test('a hostPort forwards to its pod until the sandbox is stopped', async (subject) => {
   const serve = 'mkdir /www; hostname >/www/index.html; exec busybox httpd -f -p 80 -h /www';

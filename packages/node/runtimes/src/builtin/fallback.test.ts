@@ -4,13 +4,14 @@ import assert from 'node:assert/strict';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { shell } from '../testing/runtime-contract.js';
+import { composeSuite } from './testing/compose-suite.js';
 import { deviceSuite } from './testing/device-suite.js';
 import { mountSuite } from './testing/mount-suite.js';
 import { processSuite } from './testing/process-suite.js';
 import { outputOf, outputWith, testEngine } from './testing/subject.js';
 
 const test = testEngine('none');
-for (const suite of [processSuite, mountSuite, deviceSuite]) suite(test);
+for (const suite of [processSuite, mountSuite, deviceSuite, composeSuite]) suite(test);
 
 test('the fallback engine warns that it is not a security boundary, and rejects settings that it cannot enforce', async (subject) => {
   const warnings: string[] = [];

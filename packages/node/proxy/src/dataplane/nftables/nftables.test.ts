@@ -5,12 +5,13 @@ import type { TestContext } from 'node:test';
 import { test } from 'node:test';
 import { parseIpv4Range, seededRandom, silentLogger, subnetOf } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
-import { eventually } from '@flotilla/testing';
+import { eventually, privileged, program, requires } from '@flotilla/testing';
 import { CommandError, type RunUnchecked } from '../../command.js';
 import { probeExpressions } from '../../kernel-table/kernel-options.js';
 import { removeTables } from '../../kernel-table/remove-tables.js';
 import { policiesProblem } from '../../policies/support.js';
 import { RouteTable } from '../../routes/route-table.js';
+import { planAllPorts } from '../../testing/all-ports-objects.js';
 import { testDataPlane, testRule } from '../../testing/data-plane-contract.js';
 import { target } from '../../testing/sockets.js';
 import { addresses, addresses6, makeTestHosts, namespacesMissing } from '../../testing/test-hosts.js';
@@ -55,6 +56,9 @@ for (const [name, unsupported] of Object.entries(kernels)) {
   );
   test(`${name}: IPv6 pods reach remote endpoints through a node port despite externalTrafficPolicy Local`, { skip }, (t) =>
     testIpv6NodePort(t, unsupported),
+  );
+  test(`${name}: a Service with all ports translates undeclared ones in both IP families`, { skip }, (t) =>
+    testAllPorts(t, unsupported),
   );
 }
 
@@ -253,3 +257,63 @@ test('a hostPort gets the traffic to the external IP and port of a Service witho
   ]);
   assert.equal(await podB.ask(addresses.host, 80), 'pod');
 });
+
+async function testAllPorts(t: TestContext, unsupported: RegExp) {
+  const { plane, host, podA, podB, neighbour } = await start(t, unsupported);
+  for (const [at, prefix] of [
+    [addresses, '10.96.0.'],
+    [addresses6, 'fd00:96::'],
+  ] as const) {
+    const [nearIp, farIp, stickyIp, emptyIp] = [`${prefix}1`, `${prefix}2`, `${prefix}3`, `${prefix}4`];
+    const { port } = await podA.serve(at.podA, 'CLIENT');
+    await podA.serve(at.podA, 'declared', 10);
+    await neighbour.serve(at.farPod, 'CLIENT', port);
+    const far = { [at.farPod]: { nodeName: 'node-2' } };
+    const planned = [
+      planAllPorts(nearIp, { [at.podA]: {} }),
+      planAllPorts(farIp, far),
+      planAllPorts(stickyIp, far, { spec: { sessionAffinity: 'ClientIP' } }),
+      planAllPorts(emptyIp, {}),
+    ];
+    assert.deepEqual(await plane.apply(planned.flatMap(({ rules }) => rules)), []);
+
+    await eventually('the pod is reached', async () => (await podB.ask(nearIp, port).catch(() => '')) === at.podB);
+    await eventually('the far pod is reached', async () => (await podB.ask(farIp, port).catch(() => '')) === at.podB);
+    assert.equal(await podB.ask(nearIp, 9), 'declared');
+    assert.equal(await podB.ask(stickyIp, port), at.podB);
+    assert.equal(await host.ask(farIp, port), at.host);
+    assert.notEqual(await podA.ask(nearIp, port), at.podA, 'a pod that calls itself is masqueraded');
+    await assert.rejects(podB.ask(emptyIp, port), { code: 'ECONNREFUSED' });
+  }
+}
+
+test('a UDP flow to an undeclared port follows the pod, and keeps a pod that serves', { skip }, async (t) => {
+  const { plane, podA, podB, neighbour, run } = await start(t);
+  const { port } = await podA.serveUdp(addresses.podA, 'old');
+  await neighbour.serveUdp(addresses.farPod, 'new', port);
+  await plane.apply(planAllPorts(service, { [addresses.podA]: {} }).rules);
+  assert.equal(await podB.askUdp(service, port, 'x', 40_000), 'old x');
+
+  await plane.apply(planAllPorts(service, { [addresses.podA]: {}, [addresses.farPod]: {} }).rules);
+  assert.match(await run('conntrack', ['-L', '-p', 'udp']), /sport=40000/);
+  await plane.apply(planAllPorts(service, { [addresses.farPod]: {} }).rules);
+  await eventually('the flow moves', async () => (await podB.askUdp(service, port, 'x', 40_000)) === 'new x');
+});
+
+test(
+  'a Service with all ports answers pings, also those of its own pod',
+  requires(privileged, program('ip', 'nft', 'conntrack', 'busybox')),
+  async (t) => {
+    const { plane, runInPods } = await start(t);
+    const planned = [planAllPorts(service, { [addresses.podA]: {} }), planAllPorts('fd00:96::1', { [addresses6.podA]: {} })];
+    await plane.apply(planned.flatMap(({ rules }) => rules));
+    for (const run of runInPods)
+      for (const address of [service, 'fd00:96::1'])
+        await eventually(`${address} answers`, () =>
+          run('busybox', ['ping', '-c1', '-W1', address]).then(
+            () => true,
+            () => false,
+          ),
+        );
+  },
+);

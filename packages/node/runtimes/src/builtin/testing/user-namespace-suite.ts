@@ -27,6 +27,18 @@ async function start(
 /** Registers the tests for pods with a user namespace (`hostUsers: false`). */
 export function userNamespaceSuite(test: EngineTest): void {
   test(
+    "a volume that is filled in a user namespace gets the image's IDs, not the host's",
+    async (subject) => {
+      const hostPath = join(subject.dir, 'data');
+      await mkdir(hostPath);
+      const mounts = [{ hostPath, containerPath: '/etc', readOnly: false }];
+      await start(subject, { ...shell(subject, 'true'), mounts, compose: { fill: ['/etc'] } });
+      assert.deepEqual([(await stat(hostPath)).uid, (await stat(join(hostPath, 'passwd'))).uid], [0, 0]);
+    },
+    idMappedMounts,
+  );
+
+  test(
     'root of a user namespace is unprivileged on the node, and owns the image and its volumes',
     async (subject) => {
       const data = join(subject.dir, 'data');

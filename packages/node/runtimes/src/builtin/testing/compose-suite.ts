@@ -1,0 +1,68 @@
+import assert from 'node:assert/strict';
+import { mkdir, readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type ComposeSettings, type ContainerSecurity, StopDeadline } from '../../runtime.js';
+import { logTexts, pod, run, shell, untilLog } from '../../testing/runtime-contract.js';
+import { type EngineTest, outputWith } from './subject.js';
+
+/** Registers the tests of the settings that only Compose pods have. */
+export function composeSuite(test: EngineTest): void {
+  test('a Compose user and its groups are looked up in the image, within the security context', async (subject) => {
+    const idsOf = (compose: ComposeSettings, security: Partial<ContainerSecurity> = {}) =>
+      outputWith(subject, 'echo $(id -u) $(id -G)', { compose, security: { ...shell(subject, '').security, ...security } });
+    assert.deepEqual(await idsOf({ user: 'ada' }, { runAsNonRoot: true }), ['1000 1001 2000']);
+    assert.deepEqual(await idsOf({ user: 'ada:ada' }), ['1000 1001']);
+    assert.deepEqual(await idsOf({ user: 'root', groups: ['pilots', '77'] }, { runAsUser: 5 }), ['5 0 77 2000']);
+
+    await assert.rejects(idsOf({ user: 'root' }, { runAsNonRoot: true }), /runAsNonRoot/);
+    await assert.rejects(idsOf({ user: '4294967295' }, { runAsNonRoot: true }), /too large/);
+    await assert.rejects(idsOf({ groups: ['none'] }), /unable to find group none/);
+  });
+
+  test("a Compose stop signal replaces the image's", async (subject) => {
+    const script = 'trap "echo quit; exit" QUIT; echo up; while :; do sleep 0.1; done';
+    const config = { ...shell(subject, script), compose: { stopSignal: 'SIGQUIT' } };
+    const id = await run(subject, config);
+    await untilLog(subject, config, 'up');
+    await subject.runtime.stopContainer(id, new StopDeadline(subject.clock.monotonicMs() + 20_000));
+    assert.deepEqual(await logTexts(subject, config), ['up', 'quit']);
+    await assert.rejects(outputWith(subject, 'true', { compose: { stopSignal: 'SIGNONE' } }), /"SIGNONE" is not a signal/);
+  });
+
+  test('an empty volume is filled from the image, also behind a symlink and a read-only mount', async (subject) => {
+    const files = [
+      { path: '/srv', folderMode: 0o750 },
+      { path: '/srv/page', text: 'hello\n' },
+      { path: '/www', linkTo: '/srv' },
+    ];
+    const image = await subject.addImage(files, {});
+    const fill = ['/www', '/missing'];
+    const mounts = [...fill, '/bin/../run'].map((containerPath, i) => ({
+      hostPath: join(subject.dir, `v${i}`),
+      containerPath,
+      readOnly: true,
+    }));
+    for (const { hostPath } of mounts) await mkdir(hostPath, 0o700);
+    const script = 'cat /www/page; stat -c %a /srv /missing /run';
+    assert.deepEqual(await outputWith(subject, script, { image, mounts, compose: { fill } }), ['hello', '750', '700', '700']);
+    assert.deepEqual(await readdir(join(subject.dir, 'v0')), ['page']);
+  });
+
+  test('hidden arguments outlive the kubelet, and stay out of the status', async (subject) => {
+    const hiddenArguments = { FLOTILLA_ARGUMENT_0: 'hunter"2' };
+    const sandbox = await subject.runtime.runPodSandbox(pod('a'));
+    const id = await subject.runtime.createContainer(sandbox.id, {
+      ...shell(subject, ''),
+      command: ['hunter"2'],
+      hiddenArguments,
+    });
+    await assert.rejects(
+      subject.runtime.startContainer(id),
+      ({ message }) => message.includes('***') && !message.includes('hunter'),
+    );
+
+    const runtime = await subject.reopen();
+    assert.deepEqual(runtime.hiddenArgumentsOf?.(id), hiddenArguments);
+    assert.doesNotMatch(JSON.stringify(await runtime.containerStatus(id)), /hunter/);
+  });
+}
