@@ -18,7 +18,10 @@ export const composeNames = {
   argumentPrefix: 'FLOTILLA_ARGUMENT_',
 } as const;
 
-/** A pod with this annotation also gets no `KUBERNETES_*` variables, and its Secret volumes keep the content that they had first. */
+/**
+ * A pod with this annotation also gets no `KUBERNETES_*` variables, and its Secret volumes keep the content that they had first.
+ * `user`, `groups`, `stopSignal` and `fill` apply to `spec.containers`, not to init or ephemeral containers.
+ */
 export interface ComposePod {
   /** Replaces the image's `USER`, so it may have names. */
   readonly user?: string;
@@ -26,7 +29,7 @@ export interface ComposePod {
   readonly groups?: readonly string[];
   /** Replaces the image's `STOPSIGNAL`. */
   readonly stopSignal?: string;
-  /** The mount paths whose volume, while it is empty, gets the files, owner and mode that the image has there. */
+  /** The mount paths whose volume, while it is empty, gets the files, owner and mode that the image has there. It must be a claim or an emptyDir. */
   readonly fill?: readonly string[];
   /** Names that `/etc/hosts` resolves to the pod's own IP, so that a program can listen on them. */
   readonly names?: readonly string[];
