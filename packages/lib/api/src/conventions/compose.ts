@@ -18,7 +18,10 @@ export const composeNames = {
   argumentPrefix: 'FLOTILLA_ARGUMENT_',
 } as const;
 
-/** A pod with this annotation also gets no `KUBERNETES_*` variables, and its Secret volumes keep the content that they had first. */
+/**
+ * A pod with this annotation also gets no `KUBERNETES_*` variables, and its Secret volumes keep the content that they had first.
+ * `user`, `groups`, `stopSignal` and `fill` apply to `spec.containers`, not to init or ephemeral containers.
+ */
 export interface ComposePod {
   /** Replaces the image's `USER`, so it may have names. */
   readonly user?: string;
@@ -26,10 +29,28 @@ export interface ComposePod {
   readonly groups?: readonly string[];
   /** Replaces the image's `STOPSIGNAL`. */
   readonly stopSignal?: string;
-  /** The mount paths whose volume, while it is empty, gets the files, owner and mode that the image has there. */
+  /** The mount paths whose volume, while it is empty, gets the files, owner and mode that the image has there. It must be a claim or an emptyDir. */
   readonly fill?: readonly string[];
   /** Names that `/etc/hosts` resolves to the pod's own IP, so that a program can listen on them. */
   readonly names?: readonly string[];
   /** How long a container may run before its startup probe counts as failing. It is not restarted for that. */
   readonly healthyWithinSeconds?: number;
+}
+
+interface Annotated {
+  readonly metadata: { readonly annotations?: Readonly<Record<string, string>> | undefined };
+}
+
+/** Whether a pod has the annotation, valid or not. */
+export function isComposePod({ metadata }: Annotated): boolean {
+  return metadata.annotations?.[composeNames.podAnnotation] !== undefined;
+}
+
+export function hasAllPorts({ metadata }: Annotated): boolean {
+  return metadata.annotations?.[composeNames.allPortsAnnotation] === 'true';
+}
+
+/** Whether a text can be one of a pod's `names` or of a Service's aliases. */
+export function isComposeHostName(text: string): boolean {
+  return text.length <= 253 && text.split('.').every((label) => /^[\w-]{1,63}$/.test(label));
 }
