@@ -25,6 +25,7 @@ export { type IndexFunction, type ObjectReader, ObjectStore } from './informers/
 export { OptionalKind, type OptionalKindListeners } from './informers/optional-kind.js';
 export { changesIn, PendingChanges, type Update } from './informers/pending-changes.js';
 export { type ConnectionConfig, KubeconfigError, loadKubeconfig, sameConnection } from './kubeconfig.js';
+export { attachToPod, type CommandStreams, type ContainerName, execInPod } from './pod-commands/pod-command.js';
 export {
   type CallOptions,
   type DeleteOptions,

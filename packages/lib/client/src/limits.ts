@@ -95,3 +95,8 @@ export const checkpointLimits = {
 export const blobChunkBytes = 2 * 2 ** 20;
 /** Leaves room in the image catalog's ConfigMap, which holds 1 MiB, for what its controller adds. */
 export const imageCatalogBytesMax = 768 * 1024;
+
+/** The pause between pings during an exec or attach. It leaves TCP keepalive the silence that it needs to find a dead server. */
+export const commandPingMs = 30_000;
+/** A command's input is split into messages of this size, because the kubelet buffers a whole message. */
+export const inputMessageBytesMax = 64 * 1024;
