@@ -17,13 +17,13 @@ export interface TestRegistry {
 const startMsMax = 20_000;
 
 /**
- * Starts Debian's `docker-registry` on loopback, with a temporary directory.
+ * Starts Debian's `docker-registry` with a temporary directory.
  * @throws with its error output if it is not installed or does not respond in time
  */
-export async function startRegistry(): Promise<TestRegistry> {
+export async function startRegistry(address = '127.0.0.1'): Promise<TestRegistry> {
   const dir = await mkdtemp(join(tmpdir(), 'flotilla-registry-'));
   const port = await freePort();
-  const host = `127.0.0.1:${port}`;
+  const host = `${address}:${port}`;
   const config = {
     version: '0.1',
     log: { level: 'error', accesslog: { disabled: true } },

@@ -68,7 +68,7 @@ export const condaTools: Packages = {
   stern: 'stern',
 };
 
-/** What `scripts/test release` also installs, for the backup and alert drills, the tutorial's hosts, the arm64 machine and the workflows' check. */
+/** What `scripts/test release` also installs, for the backup and alert drills, the tutorial's hosts, Redis, the arm64 machine and the workflows' check. */
 export const releaseTools: { readonly system: Packages; readonly conda: Packages } = {
   system: {
     'dpkg-scanpackages': 'dpkg-dev',
@@ -77,6 +77,7 @@ export const releaseTools: { readonly system: Packages; readonly conda: Packages
     'prometheus-alertmanager': 'prometheus-alertmanager',
     'mkfs.btrfs': 'btrfs-progs',
     'mkfs.xfs': 'xfsprogs',
+    'redis-cli': 'redis-tools',
   },
   conda: { actionlint: 'actionlint', ntfy: 'ntfy', weed: 'seaweedfs' },
 };
