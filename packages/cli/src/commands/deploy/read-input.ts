@@ -41,7 +41,7 @@ export async function readInput(flags: Flags): Promise<Omit<Input, 'namespace'>>
     const composeFile = paths.find(isComposeFile);
     const advice =
       composeFile === undefined
-        ? '"applications/first-application.md" in the manual shows how to write them'
+        ? '"applications/first-manifests.md" in the manual shows how to write them'
         : `to release the Compose project, pass -f ${composeFile}`;
     throw new ConfigError(`there are no Kubernetes objects in ${flags.filename.join(', ')}; ${advice}`);
   }

@@ -5,16 +5,26 @@ import { busyboxLayer } from './public-images.js';
 import { docsBlock } from './readme.js';
 
 export const firstApplication = (text: string): string => docsBlock('packages/docs/applications/first-application.md', text);
+export const firstManifests = (text: string): string => docsBlock('packages/docs/applications/first-manifests.md', text);
 
-/** Writes `myapp/` as the tutorial's first two steps do. */
+/** Writes `shop/` as the tutorial's first step does. */
 export function writeFirstApplication(directory: string): void {
-  mkdirSync(join(directory, 'myapp'), { recursive: true });
-  const files = { 'index.html': '<h1>', Dockerfile: 'FROM busybox', 'site.yaml': 'kind: Ingress' };
-  for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, 'myapp', name), firstApplication(text));
+  writeSite(join(directory, 'shop'), { 'compose.yaml': firstApplication('services:') });
+}
+
+/** Writes `myapp/`, which has the same site with manifests. */
+export function writeFirstManifests(directory: string): void {
+  writeSite(join(directory, 'myapp'), { 'site.yaml': firstManifests('kind: Ingress') });
+}
+
+function writeSite(directory: string, description: Readonly<Record<string, string>>): void {
+  mkdirSync(directory, { recursive: true });
+  const files = { 'index.html': firstApplication('<h1>'), Dockerfile: firstApplication('FROM busybox'), ...description };
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
 }
 
 /**
- * Builds the tutorial's first image without Docker.
+ * Builds the image of `myapp/` without Docker.
  * @returns a script that stands in for a `docker` that has built it
  */
 export async function dockerWithFirstApplication(directory: string): Promise<string> {

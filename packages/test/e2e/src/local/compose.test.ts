@@ -1,13 +1,14 @@
 // @test tier=all cluster=large process=compose timeout=60m
-// @test reads=packages/docs/try/compose.md,packages/docs/reference/api.md,packages/docs/applications/first-application.md
+// @test reads=packages/docs/try/compose.md,packages/docs/reference/api.md,packages/docs/applications/first-*.md
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually, fileRequires, releaseRun, requires, systemChanges } from '@flotilla/testing';
+import { checkout } from '../harness/checkout.js';
 import { output } from '../harness/command.js';
 import { type ComposeProject, useComposeProject } from '../harness/compose-project.js';
-import { firstApplication as tutorial, writeFirstApplication } from '../harness/first-application.js';
+import { firstApplication, firstManifests, writeFirstApplication, writeFirstManifests } from '../harness/first-application.js';
 import { kubectlBinaries } from '../harness/kubectl.js';
 import { docsBlock } from '../harness/readme.js';
 import { composeHosts } from '../harness/requirements.js';
@@ -42,15 +43,15 @@ describe('docker compose up', () => {
 
   before(async () => {
     project = await useComposeProject();
-    writeFirstApplication(project.directory);
-    await project.shell(tutorial('docker build'));
-    await project.shell(tutorial('docker compose up'));
+    writeFirstManifests(project.directory);
+    await project.shell(firstManifests('docker build'));
+    await project.shell(firstManifests('docker compose up'));
     await compose('cp', 'control-plane-1:/pki/admin-external.conf', 'kubeconfig');
   });
   after(() => project?.remove());
 
-  test("the tutorial's application responds through its Ingress, with and without TLS", async () => {
-    assert.match(await project.shell(tutorial('curl --fail')), ingress.body);
+  test('the application of the first manifests responds through its Ingress, with and without TLS', async () => {
+    assert.match(await project.shell(firstApplication('curl --fail').replace('shop', 'myapp')), ingress.body);
     await eventuallyResponds({ ...ingress, url: 'https://myapp.localhost:30082/' });
   });
 
@@ -204,6 +205,17 @@ describe('docker compose up', () => {
     await eventually('node-3 is reconnected', health);
     await flotilla('lab', 'kill', 'proxy-3');
     await eventually('the restart is reported', async () => assert.match(await compose('logs', 'node-3'), /proxy-3 exited/));
+  });
+
+  test("a workstation releases the tutorial's Compose file with the exported kubeconfig", requires(releaseRun), async (t) => {
+    // The project is a clean copy, and building it would download packages.
+    const onWorkstation = (script: string) =>
+      project.shell(script.replace('./scripts/build\n', '').replace('./scripts/flotilla', '"$1/scripts/flotilla"'), checkout);
+    writeFirstApplication(project.directory);
+    t.after(() => onWorkstation('./scripts/flotilla deploy --app shop -n shop --remove --kubeconfig kubeconfig'));
+
+    assert.match(await onWorkstation(firstApplication('admin-external.conf')), /http:\/\/shop\.localhost:30081/);
+    assert.equal(await project.shell(firstApplication('curl --fail')), firstApplication('<h1>'));
   });
 
   test('no request fails after any one host has stopped', requires(releaseRun), async () => {

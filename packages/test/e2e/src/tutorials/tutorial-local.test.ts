@@ -20,13 +20,13 @@ import {
 import { checkout } from '../harness/checkout.js';
 import { output } from '../harness/command.js';
 import { DockerEngine } from '../harness/docker-engine.js';
-import { firstApplication, writeFirstApplication } from '../harness/first-application.js';
-import { buildPostgresImage, postgresServer } from '../harness/postgres-image.js';
+import { firstApplication, firstManifests, writeFirstApplication, writeFirstManifests } from '../harness/first-application.js';
+import { postgresLayer, pushPostgres } from '../harness/postgres-image.js';
 import { docsBlock, docsBlocks } from '../harness/readme.js';
 import { namespaceHosts, recentKubectl } from '../harness/requirements.js';
 import { whyIsRight } from '../harness/why-rule.js';
 
-const programs = program('busybox', 'curl', 'docker', 'docker-buildx', 'docker-registry', 'dockerd', 'openssl');
+const programs = program('busybox', 'curl', 'docker', 'docker-buildx', 'docker-compose', 'docker-registry', 'dockerd', 'openssl');
 const postgres = feature('PostgreSQL', () => existsSync('/usr/lib/postgresql'));
 const requirements = [systemChanges, privileged, isolatedNetwork, namespaceHosts, recentKubectl, programs, postgres];
 const { after, before, describe, test } = fileRequires(...requirements);
@@ -48,16 +48,16 @@ const inlineCommands = (page: string, pattern: RegExp) =>
 const prints = (script: string, pattern: RegExp) =>
   eventually(`${script} prints ${pattern}`, async () => assert.match(await sh(script), pattern), 60_000, 1_000);
 
-/** Docker's postgres:17 starts no server, so the database would fail if that copy replaced the cluster's. */
+/** Docker pulls postgres:17 from the test's registry. The nodes cannot reach that, so the cluster gets the same image. */
 async function substitutePublicImages(): Promise<void> {
   const nginx = 'echo "<h1>Welcome</h1>" >/tmp/index.html; trap exit TERM; httpd -f -p 80 -h /tmp & wait';
-  const archive = await buildPostgresImage(cwd, { 'postgres:17': postgresServer });
-  await sh(`flotilla image load ${archive}
-    path=/usr/local/bin:$(cd busybox; echo usr/lib/postgresql/*/bin | sed s,^,/,):/bin
-    for name in postgres:17 busybox:1.37 busybox:1.37-musl; do docker import --change "ENV PATH=$path" layer.tar $name; done
+  const files = await postgresLayer(cwd);
+  await pushPostgres(hub.url, files);
+  await sh(`tar -C ${files.layer} -cf layer.tar .
+    for name in alpine:3.22 busybox:1.37; do docker import --change "ENV ${files.Env[0]}" layer.tar $name; done
     docker import --change ${shellWords(`CMD ${JSON.stringify(['/bin/sh', '-c', nginx])}`)} layer.tar nginx:1.29
-    flotilla image load nginx:1.29`);
-  await engine.pullFromHub('postgres:17');
+    docker pull postgres:17
+    for name in nginx:1.29 postgres:17; do flotilla image load $name; done`);
 }
 
 before(async () => {
@@ -77,8 +77,9 @@ test("the README's first commands start a cluster, and print a link to the dashb
 });
 
 describe('the first application', () => {
-  const release = (): Promise<string> => sh(firstApplication('--secret'));
-  const databasePod = (): Promise<string> => withEnv('kubectl get pod db-0 -o jsonpath={.metadata.uid}');
+  const release = (): Promise<string> => sh(firstApplication('/cgi-bin/visit'));
+  const databasePod = (): Promise<string> =>
+    withEnv('kubectl -n shop get pods -l flotilla.local/service=db -o jsonpath={.items[0].metadata.uid}');
 
   before(async () => {
     await engine.start('test');
@@ -87,26 +88,34 @@ describe('the first application', () => {
 
   test('responds through its Ingress', async () => {
     writeFirstApplication(cwd);
-    await sh(firstApplication('docker build'));
-    assert.match(await sh(firstApplication('./scripts/up')), /^.*http:\/\/myapp\.localhost:30081/m);
+    assert.match(await sh(firstApplication('./scripts/up')), /^.*http:\/\/shop\.localhost:30081/m);
     assert.equal(await sh(firstApplication('curl --fail')), firstApplication('<h1>'));
+    assert.match(await sh(docsBlock('README.md', 'compose.yaml')), /Nothing to change/);
   });
 
-  test('gets a database, a migration, a worker and a CronJob', async () => {
+  test('also runs from manifests', async () => {
+    writeFirstManifests(cwd);
+    await sh(firstManifests('docker build'));
+    assert.match(await sh(firstManifests('./scripts/flotilla')), /http:\/\/myapp\.localhost:30081/);
+    await prints('curl --silent http://myapp.localhost:30081/', /My first application/);
+  });
+
+  test('gets a database, a migration and a worker', async () => {
     await sh(firstApplication('openssl rand'));
-    const files = { visit: '#!/bin/sh', Dockerfile: 'FROM postgres', 'backend.yaml': 'kind: CronJob' };
-    for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, 'myapp', name), firstApplication(text));
+    const files = { visit: '#!/bin/sh', Dockerfile: 'FROM alpine', 'compose.yaml': 'x-app' };
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, 'shop', name), firstApplication(text));
+    // The build has no network, and the substitute already has the packages.
+    await sh("sed -i '/^RUN apk/d' shop/Dockerfile");
 
     const printed = await release();
     assert.match(printed, /Hello, visitor 1\n$/);
-    assert.ok(!printed.includes((await sh('cut -d= -f2 myapp/db.env')).trim()), printed);
-    await prints('flotilla logs -l app=worker', /worker 1$/m);
-    await withEnv('kubectl create job now --from=cronjob/clean-up; kubectl wait job/now --for=condition=Complete --timeout=2m');
+    assert.ok(!printed.includes((await sh('sed -n s/DB_PASSWORD=//p shop/.env')).trim()), printed);
+    await prints('flotilla logs -n shop -l flotilla.local/service=worker', /worker 1$/m);
   });
 
-  test('gets a new page and a new greeting under the same tag, while the database keeps running', async () => {
+  test('gets a new page and a new greeting, while the database keeps running', async () => {
     const database = await databasePod();
-    await sh('sed -i s/first/second/ myapp/index.html; sed -i s/Hello/Welcome/ myapp/.env');
+    await sh('sed -i s/first/second/ shop/index.html; sed -i s/Hello/Welcome/ shop/.env');
     assert.match(await release(), /Welcome, visitor 2\n$/);
     assert.match(await sh(firstApplication('curl --fail')), /My second application/);
     assert.equal(await databasePod(), database);
@@ -114,21 +123,21 @@ describe('the first application', () => {
   });
 
   test('keeps serving during a broken release, which is put back, and goes back further on request', async () => {
-    await sh("sed -i '$s,/www,/missing,' myapp/Dockerfile");
+    await sh("sed -i '$s,/www,/missing,' shop/Dockerfile");
     const printed = await release().then(assert.fail, String);
     assert.match(printed, /can't change directory to '\/missing'/);
     assert.match(await sh(firstApplication('curl --fail')), /My second application/);
 
-    assert.match(printed, /^Put back: .*deployment\/myapp/m);
-    await withEnv('kubectl rollout status deployment/myapp --timeout=1s');
+    assert.match(printed, /^Put back: .*deployment\/web/m);
+    await withEnv('kubectl -n shop rollout status deployment/web --timeout=1s');
 
-    assert.match(await sh(firstApplication('--rollback')), /myapp +4 .*failed, put back.*Rolled back/s);
+    assert.match(await sh(firstApplication('--rollback')), /shop +4 .*failed, put back.*Rolled back/s);
     assert.match(await sh(firstApplication('curl --fail')), /My first application/);
   });
 
   test('has next steps that work', async () => {
     const commands = inlineCommands('applications/first-application.md', /^flotilla (?!deploy)/);
-    assert.match(await sh(commands.join('\n')), /myapp-.*Running.*response:200.*\/login\//s);
+    assert.match(await sh(commands.join('\n')), /web-.*Running.*response:200.*\/login\//s);
   });
 });
 

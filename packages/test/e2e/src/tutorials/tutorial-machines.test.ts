@@ -1,12 +1,17 @@
 // @test tier=release cluster=large timeout=60m
-// @test reads=packages/docs/setup/cluster-file.md,packages/docs/try/dashboard.md,packages/docs/applications/first-application.md
+// @test reads=packages/docs/setup/cluster-file.md,packages/docs/try/dashboard.md,packages/docs/applications/first-*.md
 // @test reads=packages/docs/setup/production.md,packages/docs/security/users.md
 
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { fileRequires } from '@flotilla/testing';
 import { output } from '../harness/command.js';
-import { dockerWithFirstApplication, firstApplication, writeFirstApplication } from '../harness/first-application.js';
+import {
+  dockerWithFirstApplication,
+  firstApplication,
+  firstManifests,
+  writeFirstManifests,
+} from '../harness/first-application.js';
 import { startOpenIdProvider } from '../harness/openid-provider.js';
 import { docsBlock, docsBlocks } from '../harness/readme.js';
 import { whyIsRight } from '../harness/why-rule.js';
@@ -78,12 +83,12 @@ test("all of the tutorial's commands have run", () => {
   );
 });
 
-test('the first application runs on machines', async () => {
-  writeFirstApplication(clone);
+test('the first manifests run on machines', async () => {
+  writeFirstManifests(clone);
   cluster.write('bin/docker', await dockerWithFirstApplication(clone));
-  const printed = await cluster.onWorkstation(firstApplication('ssh -N').replace(/^ssh -N .*/m, ''));
+  const printed = await cluster.onWorkstation(`${firstManifests('./scripts/flotilla').trim()} --kubeconfig site.kubeconfig`);
   assert.match(printed, /built by docker, to be loaded.*myapp\.localhost/s);
-  const curl = `${firstApplication('curl --fail').trim()} --connect-to ::${vm1.address}:`;
+  const curl = `${firstApplication('curl --fail').trim().replace('shop', 'myapp')} --connect-to ::${vm1.address}:`;
   assert.equal(await cluster.inRootShell(curl), firstApplication('<h1>'));
 });
 
