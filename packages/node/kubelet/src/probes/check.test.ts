@@ -16,7 +16,7 @@ import { check, runProbe } from './check.js';
 import { readResponse } from './http-response.js';
 
 // The cast is safe, because only exec probes use the container runtime.
-const runtime = undefined as unknown as ContainerRuntime;
+const runtime = {} as ContainerRuntime;
 const ports = [{ name: 'web', containerPort: 1 }];
 
 async function listen(t: TestContext, server: Server): Promise<number> {
