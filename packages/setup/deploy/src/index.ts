@@ -12,6 +12,7 @@ export { type ListedRelease, listReleases } from './list-releases.js';
 export { podSpecOf } from './objects.js';
 export type { EnvSecret, Input } from './plan/targets.js';
 export { checkApplicationName, toApplicationName } from './record/application.js';
+export { noRecordText } from './record/find-application.js';
 export { type ReleaseOptions, release } from './release.js';
 export { removeApplication } from './remove-application.js';
 export { restart } from './restart.js';

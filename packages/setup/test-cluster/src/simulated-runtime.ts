@@ -13,6 +13,8 @@ const readinessProbe: Probe = { exec: { command: ['ready'] }, periodSeconds: 1, 
  * `setPodFate`. It sets no timers.
  */
 export class SimulatedRuntime extends NetworkedHollowRuntime {
+  /** No container runs, so the pods of a Compose file are as good as any. */
+  readonly appliesCompose = true;
   readonly #fates: PodFates;
   /** The node's pods, by UID. */
   readonly #pods = new Map<string, Pod>();

@@ -8,12 +8,12 @@ const compose = 'services: { web: { image: app } }';
 const app = '{ apiVersion: v1, kind: ConfigMap, metadata: { name: app } }';
 
 test('a Compose file is explained when it is named, or is all that a directory has', async (t) => {
-  const explanation = /compose.yaml is a Docker Compose file.*first-application/;
+  const explanation = /compose.yaml is a Docker Compose file.*flotilla deploy -f/;
   const both = directoryWith(t, { 'compose.yaml': compose, 'app.yaml': app });
   await assert.rejects(readInput({ filename: [join(both, 'app.yaml'), join(both, 'compose.yaml')] }), explanation);
   assert.match(
     await readProject(t, { 'compose.yaml': compose }),
-    /compose.yaml, which is a Docker Compose file.*Error: .*first-application/s,
+    /compose.yaml, which is a Docker Compose file.*Error: .*pass -f \S+compose.yaml$/s,
   );
 });
 

@@ -180,6 +180,52 @@ describe('the plan', { concurrency: true }, () => {
   });
 });
 
+describe('a stated order', { concurrency: true }, () => {
+  const after = (names: string, more = {}) => ({ annotations: { 'flotilla.local/after': names, ...more } });
+  const neverReady = { pod: { readinessGates: [{ conditionType: 'example.com/never' }] } };
+
+  test('a workload waits until those that it names are ready, or have started', async () => {
+    const createdAfter = async (entry: string) => {
+      const app = await newNamespace();
+      const objects = [
+        workload('Deployment', 'db', neverReady),
+        web(after(entry)),
+        manifest('v1', 'Service', 'last', { spec: { clusterIP: 'None' } }),
+      ];
+      await app.deploy(objects, interruptAt(entry.endsWith('started') ? /service\/last created/ : /deployment\/db: 0 of 1/));
+      return app.names('deployments');
+    };
+    assert.deepEqual(await Promise.all(['deployment/db', 'deployment/db=started'].map(createdAfter)), ['db', 'db web']);
+  });
+
+  test('a Job waits for nothing else', async () => {
+    const app = await newNamespace();
+    const objects = [web(neverReady), workload('Job', 'migrate', { version: 'done', ...after('') })];
+    assert.match(await app.deploy(objects, interruptAt(/job\/migrate succeeded/)), /job\/migrate succeeded/);
+  });
+
+  test('a Job that asks for it runs with every change, and not without one', async () => {
+    const app = await newNamespace();
+    const migrate = workload('Job', 'migrate', { version: 'done', ...after('', { 'flotilla.local/repeat': 'on-change' }) });
+    await ok(app.deploy([migrate, secret({ A: '1' })]));
+    assert.match(await app.deploy([migrate, secret({ A: '1' })]), /^ok\nNothing to change/);
+    assert.match(
+      await app.deploy([migrate, secret({ A: '2' })]),
+      /^ok.*run +job\/migrate +runs with every change.*job\/migrate succeeded/s,
+    );
+  });
+
+  test('the plan says that a Deployment which stops first is interrupted', async () => {
+    const app = await newNamespace();
+    const spec = { strategy: { type: 'Recreate' } };
+    await ok(app.deploy([web({ spec })]));
+    assert.match(
+      await app.deploy([web({ spec, version: 'v2' })], { isDryRun: true }),
+      /stops before it starts again, which interrupts it/,
+    );
+  });
+});
+
 describe('Jobs', { concurrency: true }, () => {
   test('a failed Job stops the release and runs again, and so does a changed one', async () => {
     const app = await newNamespace();

@@ -1,5 +1,5 @@
 import { openCluster } from '@flotilla/cluster';
-import { checkApplicationName, type ListedRelease, listReleases } from '@flotilla/deploy';
+import { checkApplicationName, type ListedRelease, listReleases, noRecordText } from '@flotilla/deploy';
 import { Option } from 'commander';
 import { renderColumns } from '../columns.js';
 import { defineCommand } from '../command.js';
@@ -35,12 +35,13 @@ export const releases = defineCommand<Flags>({
     const client = await openCluster(flags);
     try {
       const { namespace, app } = flags;
-      const { releases: listed, warnings } = await listReleases({ client, namespace, signal: new AbortController().signal }, app);
+      const options = { client, namespace, signal: new AbortController().signal };
+      const { releases: listed, warnings } = await listReleases(options, app);
       for (const warning of warnings) printWarning(warning);
 
       if (flags.output === 'json') console.log(JSON.stringify(listed, undefined, 2));
       else if (listed.length > 0) console.log(renderColumns(listed.map(rowOf)));
-      else console.error(`No release is recorded in namespace ${namespace ?? client.defaultNamespace}.`);
+      else printWarning(await noRecordText(options, namespace ?? client.defaultNamespace));
       return 0;
     } finally {
       await client.close();

@@ -115,7 +115,7 @@ function otherFormatProblem({ apiVersion, kind, services, name, version }: Recor
   if (kind !== undefined) return undefined;
 
   if (isRecord(services))
-    return 'is a Docker Compose file, not a Kubernetes manifest; see "applications/first-application.md" in the manual for the equivalents';
+    return 'is a Docker Compose file, not a Kubernetes manifest; give it to "flotilla deploy -f", without other manifests';
   if (apiVersion !== undefined && name !== undefined && version !== undefined)
     return 'describes a Helm chart, and is not a Kubernetes manifest; pipe the output of "helm template" to "-f -"';
   return undefined;

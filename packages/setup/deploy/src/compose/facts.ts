@@ -56,14 +56,14 @@ export interface Facts {
   /** The variables from which `secrets` and `configs` take their content. */
   readonly variables: Readonly<Record<string, string>>;
   readHostPath(path: string): HostPath;
-  /** The volumes that the local engine has for the project: by name, and the anonymous ones as `SERVICE:PATH`. */
-  readonly localVolumes: readonly string[];
+  /** The local engine's volumes: each under its name, and the project's anonymous ones under `SERVICE:PATH` too. */
+  readonly localVolumes: ReadonlyMap<string, string>;
 
   /** By service. An image is missing if it has not been built or pulled yet. */
   readonly images: Readonly<Record<string, ImageFacts>>;
   /** The CPU architecture for which the images are built, if the nodes are known. */
   readonly architecture: string | undefined;
-  /** The size of each claim of the namespace. */
-  readonly claims: Readonly<Record<string, string>>;
+  /** The claims of the namespace. One has a `node` if its volume is a directory there. */
+  readonly claims: Readonly<Record<string, { readonly size: string; readonly node?: string | undefined }>>;
   readonly issuesCertificates: boolean;
 }

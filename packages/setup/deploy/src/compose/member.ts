@@ -55,10 +55,14 @@ function memberOf({ project, facts, choices, report }: Context, name: string, se
   const [stated] = extension.job ?? [];
   if (stated !== undefined && stated !== 'true' && stated !== 'false')
     report.refuse([...path, 'x-flotilla', 'job'], 'must be true or false');
-  const isAwaited = Object.values(project.services).some(
-    (other) => ownValue(other.depends_on ?? {}, name)?.condition === 'service_completed_successfully',
-  );
-  const isJob = isAwaited || (stated === undefined ? sites.length === 0 && runsOnce(service) : stated === 'true');
+  const conditions = Object.values(project.services).map((other) => ownValue(other.depends_on ?? {}, name)?.condition);
+  const isAwaited = conditions.includes('service_completed_successfully');
+  const image = ownValue(facts.images, name);
+  const serves = sites.length + published.length > 0 || conditions.includes('service_healthy');
+  const seemsToEnd = !isAwaited && stated === undefined && !serves && runsOnce(service, image);
+  if (seemsToEnd)
+    report.note(`Runs once: ${name}, because it has no port and never restarts. For a server, set "x-flotilla: { job: false }"`);
+  const isJob = isAwaited || seemsToEnd || stated === 'true';
   if (isJob && sites.length + published.length > 0) report.refuse(path, 'runs to completion, so it cannot be published');
   if (isAwaited && stated === 'false')
     report.refuse([...path, 'x-flotilla', 'job'], 'cannot be false, because another service waits for it to complete');
@@ -69,7 +73,7 @@ function memberOf({ project, facts, choices, report }: Context, name: string, se
     path,
     service,
     imageName: imageNameOf(project, name),
-    image: ownValue(facts.images, name),
+    image,
     replicas: service.deploy?.replicas ?? service.scale ?? 1,
     isJob,
     sites,
@@ -78,10 +82,14 @@ function memberOf({ project, facts, choices, report }: Context, name: string, se
 }
 
 /** A server often lacks `restart` too, so only a stated "no" counts. */
-function runsOnce({ restart, deploy, ports = [], expose = [], healthcheck }: Service): boolean {
+function runsOnce(service: Service, image: ImageFacts | undefined): boolean {
+  const { restart, deploy, ports = [], expose = [], healthcheck, command, entrypoint } = service;
   const neverRestarts = restart === 'no' || deploy?.restart_policy?.condition === 'none';
   const hasCheck = healthcheck !== undefined && healthcheck.disable !== true;
-  return neverRestarts && ports.length + expose.length === 0 && !hasCheck;
+  // Arguments such as `--appendonly yes` only configure the image's server.
+  const runsImageProgram = !entrypoint && (command?.[0] ?? '-').startsWith('-');
+  const isServer = runsImageProgram && image !== undefined && (image.ports.length > 0 || image.healthcheck !== undefined);
+  return neverRestarts && ports.length + expose.length === 0 && !hasCheck && !isServer;
 }
 
 /** A service or volume may be called `constructor`. */

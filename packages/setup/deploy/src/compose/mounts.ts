@@ -68,6 +68,10 @@ export function mountsOf(context: Context, storage: Storage, member: Member, mem
   return mounts;
 }
 
+export function claimVolume(claimName: string): Volume {
+  return { name: `${claimName}-claim`, persistentVolumeClaim: { claimName } };
+}
+
 function backingOf(storage: Storage, { owner, mount }: Owned, member: Member): Backing {
   if (mount.type === 'bind') return storage.bind(member, mount);
   return mount.source === undefined ? storage.anonymous(owner, mount) : storage.named(member, mount);
@@ -142,13 +146,13 @@ class PodVolumes {
 
   add(mountPath: string, source: Omit<Volume, 'name'>, options: { subPath?: string | undefined; readOnly?: boolean } = {}): void {
     const { subPath, readOnly } = options;
-    const name = source.persistentVolumeClaim?.claimName.concat('-claim') ?? `mount-${shortHash(mountPath)}`;
-    this.#volumes.set(name, { name, ...source });
-    this.#mounts.push({ name, mountPath, ...(subPath && { subPath }), ...(readOnly && { readOnly }) });
+    const volume = { name: `mount-${shortHash(mountPath)}`, ...source };
+    this.#volumes.set(volume.name, volume);
+    this.#mounts.push({ name: volume.name, mountPath, ...(subPath && { subPath }), ...(readOnly && { readOnly }) });
   }
 
   addClaim(mountPath: string, { claim, subPath }: { claim: string; subPath: string }, readOnly: boolean, fills: boolean): void {
-    this.add(mountPath, { persistentVolumeClaim: { claimName: claim } }, { subPath, readOnly });
+    this.add(mountPath, claimVolume(claim), { subPath, readOnly });
     this.#claims.add(claim);
     if (fills) this.#fill.push(mountPath);
     if (!readOnly) this.#writesToClaim = true;

@@ -26,17 +26,16 @@ export type Backing =
 /** Data of the user's machine with which a new claim starts. */
 export interface DataCopy {
   readonly claim: string;
-  readonly from:
-    | { readonly directory: string }
-    | { readonly volume: string }
-    | { readonly service: string; readonly path: string };
+  /** The name of a volume of the local engine, or the path of a directory. */
+  readonly from: string;
 }
 
 interface Claim {
   readonly name: string;
   /** What `--mount` calls it. */
   readonly subject: string;
-  readonly from: DataCopy['from'];
+  /** See `DataCopy`. */
+  readonly from: string;
   /** Where the user's machine has data for it. Completes "SUBJECT …". */
   readonly localData: string | undefined;
   readonly size?: string | undefined;
@@ -66,7 +65,7 @@ export class Storage {
   get objects(): readonly KubernetesObject[] {
     return [...this.#claims.values()].map(({ name, size = defaultSize, storageClassName }) => {
       // A claim cannot shrink, and may have been expanded by hand.
-      const current = ownValue(this.#context.facts.claims, name);
+      const current = ownValue(this.#context.facts.claims, name)?.size;
       const storage = current !== undefined && compareQuantities(current, size) > 0 ? current : size;
       const spec = {
         accessModes: ['ReadWriteOnce'],
@@ -99,8 +98,8 @@ export class Storage {
     if (size !== undefined && !/^[1-9]\d*[MGT]i?$/.test(size))
       return report.refuse([...path, 'x-flotilla', 'size'], 'must be a size such as 50Gi');
 
-    const localData = facts.localVolumes.includes(volume.name) ? `exists in this machine's Docker as ${volume.name}` : undefined;
-    this.#use(member, mount, { name, subject, from: { volume: volume.name }, localData, size, storageClassName });
+    const localData = facts.localVolumes.has(volume.name) ? `exists in this machine's Docker as ${volume.name}` : undefined;
+    this.#use(member, mount, { name, subject, from: volume.name, localData, size, storageClassName });
     return backing;
   }
 
@@ -114,9 +113,9 @@ export class Storage {
       return report.add({ kind: 'consent', path: member.path, text });
     }
 
-    const localData = facts.localVolumes.includes(subject) ? "exists in this machine's Docker" : undefined;
+    const localData = facts.localVolumes.has(subject) ? "exists in this machine's Docker" : undefined;
     const name = uniqueLabel(subject);
-    this.#use(member, mount, { name, subject, from: { service: member.name, path: mount.target }, localData });
+    this.#use(member, mount, { name, subject, from: facts.localVolumes.get(subject) ?? subject, localData });
     return { claim: name, subPath: '' };
   }
 
@@ -214,7 +213,7 @@ export class Storage {
     const hasData = obstacle !== undefined || files.length > 0;
     const name = uniqueLabel(subject);
     const isChosen = this.#choiceFor(subject) !== undefined;
-    this.#use(member, mount, { name, subject, from: { directory }, localData: hasData && isChosen ? 'has files' : undefined });
+    this.#use(member, mount, { name, subject, from: directory, localData: hasData && isChosen ? 'has files' : undefined });
     return { claim: name, subPath: relative(directory, source) };
   }
 
@@ -224,7 +223,7 @@ export class Storage {
     const { name, subject, from, localData } = claim;
     const where = { path: [...member.path, 'volumes'], item: target };
     const other = this.#claims.getOrInsert(name, claim);
-    if (JSON.stringify(other.from) !== JSON.stringify(from))
+    if (other.from !== from)
       report.refuse(where.path, `${subject} and ${other.subject} would both be the claim ${name}; rename one of them`, target);
 
     const place = `${member.name}:${target}`;

@@ -1,14 +1,16 @@
 import type { KubernetesObject } from '@flotilla/api';
+import { defined } from '@flotilla/base';
 import { withField } from '../objects.js';
 import { readExtension, withRemembered } from './choices.js';
 import type { Facts, Memory } from './facts.js';
 import { checkKeys } from './keys.js';
 import { manifest } from './manifest.js';
-import { type Context, type Member, membersOf } from './member.js';
+import { type Context, membersOf } from './member.js';
 import type { Project } from './model.js';
-import { type Mounts, mountsOf } from './mounts.js';
+import { mountsOf } from './mounts.js';
 import { checkNames, policyOf, serviceOf } from './network.js';
 import { inStartOrder } from './order.js';
+import { placeMembers } from './placement.js';
 import { portToAwait, sitesOf } from './ports.js';
 import { closedPorts, ingressOf, loadBalancerOf, publishedPorts } from './publish.js';
 import { type Problem, Report } from './report.js';
@@ -54,6 +56,11 @@ export function translate(project: Project, facts: Facts): Translation {
     });
   }
 
+  const placements = placeMembers(
+    context,
+    parts.map(({ member, mounts }) => ({ member, claims: mounts.claims })),
+  );
+
   // Every name resolves, and every policy holds, before the first pod starts.
   const objects = [
     ...storage.objects,
@@ -65,7 +72,12 @@ export function translate(project: Project, facts: Facts): Translation {
     ),
     ...parts.flatMap(({ member, sites }) => (member.isJob ? [] : serviceOf(member, members, sites))),
     ...parts.flatMap(({ member, mounts, sites }) =>
-      workloadOf(context, member, { members, mounts, portToAwait: portToAwait(context, member, sites) }),
+      workloadOf(context, member, {
+        members,
+        mounts,
+        placement: defined(placements.get(member), member.name),
+        portToAwait: portToAwait(context, member, sites),
+      }),
     ),
     ...parts.flatMap(({ member, sites, published }) => [
       ...ingressOf(context, member, sites),
@@ -79,7 +91,6 @@ export function translate(project: Project, facts: Facts): Translation {
   );
   if (closed.length > 0)
     report.note(`Not published: ${abridged(closed)}. To publish a port, pass --site SERVICE=HOST or --publish SERVICE:PORT`);
-  noteSharedClaims(report, parts);
   for (const { claim } of storage.copies) report.note(`Copied first: this machine's data, into the claim ${claim}`);
 
   return {
@@ -122,15 +133,6 @@ function memoryOf({ project, facts, choices }: Context, storage: Storage, unset:
     architecture: facts.architecture,
   };
   return manifest('v1', 'ConfigMap', { name: memoryName(facts.application) }, { data: { [memoryKey]: JSON.stringify(memory) } });
-}
-
-function noteSharedClaims(report: Report, parts: readonly { readonly member: Member; readonly mounts: Mounts }[]): void {
-  const uses = parts.flatMap(({ member, mounts }) => mounts.claims.map((claim) => ({ claim, member })));
-  for (const [claim, users] of Map.groupBy(uses, (use) => use.claim)) {
-    const names = users.map(({ member: { name, replicas } }) => (replicas > 1 ? `${name} (${replicas} replicas)` : name));
-    const pods = users.reduce((sum, { member }) => sum + member.replicas, 0);
-    if (pods > 1) report.note(`On one node: ${names.join(', ')}, because they share the claim ${claim}`);
-  }
 }
 
 /** A range of ports can have thousands. */

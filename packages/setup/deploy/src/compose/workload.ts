@@ -6,10 +6,11 @@ import { probeAnnotation } from '../wait/added-probe.js';
 import { healthcheckOf, healthOf, toSeconds } from './health.js';
 import { manifest, secretOf } from './manifest.js';
 import type { Context, Member } from './member.js';
-import type { Mounts } from './mounts.js';
+import { claimVolume, type Mounts } from './mounts.js';
 import { toLabel } from './names.js';
 import { namesOf, selectorOf } from './network.js';
 import { prerequisitesOf } from './order.js';
+import type { Placement } from './placement.js';
 import { securityOf } from './security.js';
 import { Variables } from './variables.js';
 
@@ -19,6 +20,7 @@ const defaultStopGracePeriod = '10s';
 export interface Parts {
   readonly members: readonly Member[];
   readonly mounts: Mounts;
+  readonly placement: Placement;
   readonly portToAwait: number | undefined;
 }
 
@@ -76,7 +78,7 @@ interface PodParts extends Parts {
 }
 
 function templateOf(context: Context, member: Member, parts: PodParts): object {
-  const { facts, report } = context;
+  const { report } = context;
   const { service, label, replicas } = member;
   const { members, mounts, variables, isAlone } = parts;
   const security = securityOf(member, report);
@@ -92,13 +94,14 @@ function templateOf(context: Context, member: Member, parts: PodParts): object {
     ...(health && { healthyWithinSeconds: health.withinSeconds }),
   };
 
-  const architecture = architectureOf(service.platform) ?? (service.build && facts.architecture);
+  const { architecture, unmounted } = parts.placement;
+  const volumes = [...mounts.volumes, ...unmounted.map(claimVolume)];
   // Recreate does not cover an evicted pod, whose replacement would start on the data while it still stops.
   const alone = { labelSelector: { matchLabels: selectorOf(member) }, topologyKey: 'kubernetes.io/hostname' };
   const environment = variables.data.size > 0 && { envFrom: [{ secretRef: { name: `${label}-env` } }] };
   const spec = {
     containers: [{ ...container, ...environment, ...health?.probes, securityContext: security.container }],
-    ...(mounts.volumes.length > 0 && { volumes: mounts.volumes }),
+    ...(volumes.length > 0 && { volumes }),
     ...(member.isJob && { restartPolicy: 'Never' }),
     terminationGracePeriodSeconds: toSeconds(grace),
     enableServiceLinks: false,
@@ -112,11 +115,6 @@ function templateOf(context: Context, member: Member, parts: PodParts): object {
   };
   const annotations = { [composeNames.podAnnotation]: JSON.stringify(behavior) };
   return { metadata: { labels: selectorOf(member), annotations }, spec };
-}
-
-function architectureOf(platform: string | undefined): string | undefined {
-  const architecture = platform?.split('/')[1];
-  return { x86_64: 'amd64', aarch64: 'arm64' }[architecture ?? ''] ?? architecture;
 }
 
 function containerOf({ report }: Context, member: Member, { mounts, variables, portToAwait }: PodParts): Container {

@@ -1,5 +1,6 @@
+import { releaseRecordLabel, resourceTypes } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
-import type { Session } from '../session.js';
+import { ignoreForbidden, type Session } from '../session.js';
 import type { Application } from './application.js';
 import { listApplications } from './history.js';
 
@@ -23,8 +24,15 @@ export async function findApplication(
   if (first !== undefined && second === undefined) return first;
 
   const names = applications.map((application) => application.name).join(', ');
-  if (applications.length === 0)
-    throw new ConfigError(`no release is recorded in namespace ${namespace}; name another namespace with -n`);
+  if (applications.length === 0) throw new ConfigError(await noRecordText(options, namespace));
   const problem = name === undefined ? 'has several applications' : `has no application ${name}`;
   throw new ConfigError(`namespace ${namespace} ${problem}; pass --app with one of these: ${names}`);
+}
+
+/** Names the namespaces that do have releases, because a Compose project gets one of its own. */
+export async function noRecordText({ client, signal }: Pick<Session, 'client' | 'signal'>, namespace: string): Promise<string> {
+  const options = { labelSelector: releaseRecordLabel, metadataOnly: true, signal };
+  const heads = await client.resource(resourceTypes.secrets).list(options).catch(ignoreForbidden);
+  const others = [...new Set(heads?.items.flatMap(({ metadata }) => metadata.namespace ?? []))].sort();
+  return `no release is recorded in namespace ${namespace}; name another namespace with -n${others.length > 0 ? `: ${others.join(', ')}` : ''}`;
 }

@@ -1,9 +1,19 @@
-import { acmeNames, composeNames, hasReason, ignoreNotFound, type Node, readJson, resourceTypes } from '@flotilla/api';
-import { ConfigError } from '@flotilla/base';
+import {
+  acmeNames,
+  composeNames,
+  hasReason,
+  ignoreNotFound,
+  isLocalDirectory,
+  type Node,
+  readJson,
+  resourceTypes,
+} from '@flotilla/api';
+import { ConfigError, inBatches } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { type ComposeFacts, type ComposeMemory, memoryKey, memoryName } from '@flotilla/deploy';
 import { architectureOf } from '../images/architectures.js';
-import { clusterImages } from '../images/cluster-images.js';
+import { clusterImages, unlessHidden } from '../images/cluster-images.js';
+import { isUnfinishedCopy } from './copy-data.js';
 
 export interface ClusterFacts extends Pick<ComposeFacts, 'memory' | 'claims' | 'issuesCertificates' | 'architecture'> {
   /** False only if the nodes could be listed, and none has what a Compose service needs. */
@@ -40,14 +50,26 @@ export async function readClusterFacts(
   const memory: ComposeMemory = value;
 
   const able = nodes?.filter(({ metadata }) => metadata.labels?.[composeNames.nodeLabel] === 'true');
-  const sizes = claims.items.map(({ metadata, spec }) => [metadata.name, String(spec?.resources?.requests?.['storage'] ?? 0)]);
+  const complete = claims.items.filter((claim) => !isUnfinishedCopy(claim));
+  const described = await inBatches(complete, async ({ metadata, spec }) => {
+    const size = String(spec.resources?.requests?.['storage'] ?? 0);
+    return [metadata.name, { size, node: await nodeOfVolume(client, spec.volumeName, signal) }] as const;
+  });
   return {
     memory,
-    claims: Object.fromEntries(sizes),
+    claims: Object.fromEntries(described),
     issuesCertificates,
     architecture: chooseArchitecture(able ?? [], memory.architecture),
     mayRunServices: able?.length !== 0,
   };
+}
+
+/** @returns undefined unless the volume is a directory of a node, and the user may read it */
+async function nodeOfVolume(client: ApiClient, name: string | undefined, signal: AbortSignal): Promise<string | undefined> {
+  const volume = name ? await unlessHidden(client.resource(resourceTypes.persistentVolumes).get(name, { signal })) : undefined;
+  const [term] =
+    volume !== undefined && isLocalDirectory(volume) ? (volume.spec?.nodeAffinity?.required?.nodeSelectorTerms ?? []) : [];
+  return (term?.matchExpressions ?? term?.matchFields)?.[0]?.values?.[0];
 }
 
 /** That of most nodes. The earlier choice stays while a node has it, because claims tie pods to their nodes. */

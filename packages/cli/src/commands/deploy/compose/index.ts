@@ -1,7 +1,10 @@
+import type { KubernetesObject } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
 import {
   type ComposeFacts,
   type HostPath,
+  imageNameOf,
+  type Project,
   parseChoices,
   type ReleaseOptions,
   release,
@@ -11,13 +14,15 @@ import {
 import { failureDetail, ProgramError } from '@flotilla/system';
 import { printWarning } from '../../manifest-flags.js';
 import { clusterImages } from '../images/cluster-images.js';
-import { parseAnswers } from '../images/flags.js';
+import { type Answer, parseAnswers } from '../images/flags.js';
 import { type ImageFlags, imagePlanner } from '../images/index.js';
+import { imageReferences } from '../images/workloads.js';
 import { readEnvSecret } from '../read-input.js';
 import { readClusterFacts } from './cluster-facts.js';
+import { copyData } from './copy-data.js';
 import type { ComposeFlags } from './flags.js';
 import { readHostPath } from './host-paths.js';
-import { findLocalVolumes } from './local-volumes.js';
+import { findLocalVolumes, refuseRunningSources } from './local-volumes.js';
 import { objectsText } from './print-objects.js';
 import { refuseProblems } from './problems.js';
 import { prepareImages } from './project-images.js';
@@ -46,9 +51,10 @@ export async function projectRelease(flags: Flags): Promise<(options: Options) =
     const { notes: earlyNotes, ...facts } = await gatherFacts(loaded, choices, options);
 
     // A build takes minutes, so whatever is wrong without the images comes first.
-    const { problems } = translate(project, facts);
+    const { problems, copies } = translate(project, facts);
     const certain = problems.filter(({ kind }) => kind !== 'image');
     if (!isDryRun) refuseProblems(certain, files);
+    if (!isDryRun) await refuseRunningSources(project.name, copies, signal);
 
     const { architecture, memory, application, namespace } = facts;
     const catalog = await clusterImages(client, signal).catalog();
@@ -63,8 +69,8 @@ export async function projectRelease(flags: Flags): Promise<(options: Options) =
       return true;
     }
 
-    // What Compose has just built is the release, whatever its name suggests.
-    const ownBuilds = prepared.builds.filter((reference) => !answers.has(reference)).map((reference) => `${reference}=build`);
+    const planImages = imagePlanner({ imageFrom: imageAnswers(project, translation.objects, prepared.builds, answers) });
+    const copying = { ...options, ...translation, namespace, localImages: prepared.local };
     return release({
       ...options,
       app: application,
@@ -73,9 +79,29 @@ export async function projectRelease(flags: Flags): Promise<(options: Options) =
       manifests: translation.objects.map((object) => ({ object, source: files[0]?.path ?? '' })),
       envSecrets,
       notes,
-      planImages: imagePlanner({ imageFrom: [...(flags.imageFrom ?? []), ...ownBuilds] }),
+      // Like the images, the data must be in the cluster before the first pod starts.
+      async planImages(request) {
+        const images = await planImages(request);
+        return { ...images, load: (locked) => images.load(locked).then(() => copyData({ ...copying, signal: locked })) };
+      },
     });
   };
+}
+
+/** The values of `--image-from` for the planning of images. What Compose has built is the release, whatever its name suggests. */
+function imageAnswers(
+  project: Project,
+  objects: readonly KubernetesObject[],
+  builds: readonly string[],
+  given: ReadonlyMap<string, Answer>,
+): readonly string[] {
+  const answers = new Map([...builds.map((reference) => [reference, 'build'] as const), ...given]);
+  const open = objects.flatMap(imageReferences);
+  // Such an image has its digest already, or its service has no pods.
+  const settled = Object.keys(project.services)
+    .map((name) => imageNameOf(project, name))
+    .filter((reference) => !open.includes(reference));
+  return [...answers].filter(([reference]) => !settled.includes(reference)).map((answer) => answer.join('='));
 }
 
 /** Everything but the images. */
@@ -121,7 +147,7 @@ async function gatherFacts(
     unset,
     variables,
     readHostPath: (path) => paths.getOrInsertComputed(path, readHostPath),
-    localVolumes: [...(volumes?.keys() ?? [])],
+    localVolumes: volumes ?? new Map(),
     images: {},
     architecture: hasBuilds ? architecture : undefined,
     notes,

@@ -37,6 +37,8 @@ export interface ProjectImages {
   readonly images: Readonly<Record<string, ImageFacts>>;
   /** The references that Compose has built. */
   readonly builds: readonly string[];
+  /** The IDs of those that the local engine has. */
+  readonly local: readonly string[];
   readonly notes: readonly string[];
 }
 
@@ -46,7 +48,13 @@ export async function prepareImages({ compose, project }: LoadedProject, request
   const services = Object.entries(project.services).map(([name, { build, pull_policy: policy }]) => {
     const reference = imageNameOf(project, name);
     const earlier = Object.values(request.remembered ?? {}).find((facts) => facts.reference === reference);
-    return { name, reference, earlier, policy, isBuilt: build !== undefined && (answers.get(reference) ?? 'build') === 'build' };
+    return {
+      name,
+      reference,
+      earlier,
+      policy,
+      isBuilt: build !== undefined && ['build', 'docker'].includes(answers.get(reference) ?? 'build'),
+    };
   });
   const references = [...new Set(services.map(({ reference }) => reference))];
   const namesOf = (some: typeof services) => some.map(({ name }) => name);
@@ -106,7 +114,8 @@ export async function prepareImages({ compose, project }: LoadedProject, request
   const entries = services.flatMap(({ name, reference }) =>
     [known.get(reference) ?? []].flat().map((facts) => [name, facts] as const),
   );
-  return { images: Object.fromEntries(entries), builds: builds.filter((reference) => local.has(reference)), notes };
+  const ids = [...local.values()].map(({ inspection }) => inspection.Id);
+  return { local: ids, images: Object.fromEntries(entries), builds: builds.filter((reference) => local.has(reference)), notes };
 }
 
 /** @returns undefined unless the nodes are to pull the image. The planning of images decides on every other. */

@@ -49,7 +49,7 @@ const loadPermissions = [
   { verb: 'update', resource: 'configmaps', ...imageCatalogKey },
 ];
 
-function unlessHidden<T>(request: Promise<T>): Promise<T | undefined> {
+export function unlessHidden<T>(request: Promise<T>): Promise<T | undefined> {
   return request.catch((error: unknown) => {
     if (!hasReason(error, 'Forbidden', 'NotFound')) throw error;
     return undefined;

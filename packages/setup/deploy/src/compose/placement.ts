@@ -1,0 +1,61 @@
+/** A claim is on one node, so services that are connected through claims must all run there. */
+
+import { type Context, type Member, ownValue } from './member.js';
+
+export interface ClaimUser {
+  readonly member: Member;
+  readonly claims: readonly string[];
+}
+
+export interface Placement {
+  /** Claims that the pods name without mounting them, so that the first pod of a group creates all its volumes on one node. */
+  readonly unmounted: readonly string[];
+  /** The CPU architecture that the pods need. */
+  readonly architecture: string | undefined;
+}
+
+export function placeMembers(context: Context, users: readonly ClaimUser[]): ReadonlyMap<Member, Placement> {
+  const placements = new Map<Member, Placement>();
+  for (const group of groupsOf(users)) {
+    const claims = [...new Set(group.flatMap((user) => user.claims))].sort();
+    reportGroup(context, group, claims);
+
+    // If each two share a claim, the later pod follows the earlier one anyway.
+    const mayPart = group.some((one) => group.some((other) => !other.claims.some((claim) => one.claims.includes(claim))));
+    const architectures = group.map(({ member }) => architectureOf(context, member));
+    for (const [index, { member, claims: own }] of group.entries()) {
+      const unmounted = mayPart ? claims.filter((claim) => !own.includes(claim)) : [];
+      placements.set(member, { unmounted, architecture: architectures[index] ?? architectures.find(Boolean) });
+    }
+  }
+  return placements;
+}
+
+function groupsOf(users: readonly ClaimUser[]): readonly (readonly ClaimUser[])[] {
+  let groups: (readonly ClaimUser[])[] = [];
+  for (const user of users) {
+    const joined = groups.filter((group) => group.some(({ claims }) => claims.some((claim) => user.claims.includes(claim))));
+    groups = [...groups.filter((group) => !joined.includes(group)), [...joined.flat(), user]];
+  }
+  return groups;
+}
+
+function reportGroup({ facts, report }: Context, group: readonly ClaimUser[], claims: readonly string[]): void {
+  const names = group
+    .map(({ member: { name, replicas } }) => (replicas > 1 ? `${name} (${replicas} replicas)` : name))
+    .join(', ');
+  const pods = group.reduce((sum, { member }) => sum + member.replicas, 0);
+  if (pods > 1 && claims.length > 0)
+    report.note(`On one node: ${names}, because of the ${claims.length > 1 ? 'claims' : 'claim'} ${claims.join(', ')}`);
+
+  const bound = claims.flatMap((claim) => [ownValue(facts.claims, claim)?.node ?? []].flat().map((node) => ({ claim, node })));
+  if (new Set(bound.map(({ node }) => node)).size <= 1) return;
+  const places = bound.map(({ claim, node }) => `${claim} is on ${node}`).join(', and ');
+  report.refuse(group.at(-1)?.member.path ?? [], `the claims of ${names} must be on one node, but ${places}; do not mount both`);
+}
+
+function architectureOf({ facts }: Context, { service: { platform, build } }: Member): string | undefined {
+  const stated = platform?.split('/')[1];
+  if (stated === undefined) return build && facts.architecture;
+  return stated.replace('x86_64', 'amd64').replace('aarch64', 'arm64');
+}

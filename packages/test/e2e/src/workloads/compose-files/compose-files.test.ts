@@ -1,0 +1,130 @@
+// @test tier=all cluster=small
+
+import assert from 'node:assert/strict';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { fileRequires, isolatedNetwork, privileged, program, systemChanges } from '@flotilla/testing';
+import { flotilla, TestCluster } from '../../harness/cluster.js';
+import { output, run } from '../../harness/command.js';
+import { DockerEngine } from '../../harness/docker-engine.js';
+import { busyboxLayer } from '../../harness/public-images.js';
+import { namespaceHosts } from '../../harness/requirements.js';
+import { comparedProjects, dockerfiles, plainImage } from './projects.js';
+
+const programs = program('busybox', 'docker', 'docker-buildx', 'docker-compose', 'dockerd', 'nft', 'runc');
+const { after, before, test } = fileRequires(systemChanges, privileged, isolatedNetwork, namespaceHosts, programs);
+
+const root = mkdtempSync(join(tmpdir(), 'flotilla-compose-files-'));
+const timeoutMs = 300_000;
+let cluster: TestCluster;
+let engine: DockerEngine;
+
+const docker = (cwd: string, ...args: readonly string[]) => output('docker', args, { cwd, env: engine.env, timeoutMs });
+const deploy = (cwd: string, ...args: readonly string[]) =>
+  run(flotilla, ['deploy', '--state-dir', cluster.stateDir, '-f', 'compose.yaml', ...args], { cwd, env: engine.env, timeoutMs });
+
+async function released(cwd: string, ...args: readonly string[]): Promise<string> {
+  const { code, stdout, stderr } = await deploy(cwd, ...args);
+  assert.equal(code, 0, stdout + stderr);
+  return stdout;
+}
+
+/** Runs a script in the service's pod that is not being deleted. */
+async function inPod(namespace: string, service: string, script: string): Promise<string> {
+  const selector = `flotilla.local/service=${service.toLowerCase().replaceAll('_', '-')}`;
+  const { items } = JSON.parse(await cluster.kubectl(['get', 'pods', '-n', namespace, '-l', selector, '-o', 'json']));
+  const { metadata } = items.find((pod: { metadata: object }) => !('deletionTimestamp' in pod.metadata));
+  return cluster.kubectl(['exec', '-n', namespace, metadata.name, '--', 'sh', '-ec', script]);
+}
+
+function writeFiles(directory: string, files: Readonly<Record<string, string>>): string {
+  for (const [path, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(directory, path)), { recursive: true });
+    writeFileSync(join(directory, path), text, { mode: path.endsWith('.sh') ? 0o755 : 0o644 });
+  }
+  return directory;
+}
+
+before(async () => {
+  engine = new DockerEngine();
+  const upArgs = ['--disable=metrics'];
+  const started = TestCluster.start({ hosts: 'namespaces', nodes: 1, controlPlanes: 1, bare: true, upArgs });
+  [cluster] = await Promise.all([started, engine.start('test'), busyboxLayer(root)]);
+  for (const [tag, text] of Object.entries(dockerfiles))
+    await docker(writeFiles(root, { Dockerfile: text }), 'buildx', 'build', '--quiet', '--network=none', '--tag', tag, '.');
+});
+after(async () => {
+  await Promise.all([cluster?.wipe(), engine?.remove()]);
+  rmSync(root, { recursive: true });
+});
+
+for (const { name, files, changes, probes } of comparedProjects) {
+  test(`the containers of the project "${name}" see the same as under Docker Compose`, async () => {
+    // Each has its own directory and name, because Flotilla would ask about Docker's data.
+    const [forDocker, forFlotilla] = [join(root, `docker-${name}`), join(root, name)];
+    for (const written of changes === undefined ? [files] : [files, changes]) {
+      for (const directory of [forDocker, forFlotilla]) writeFiles(directory, written);
+      await Promise.all([docker(forDocker, 'compose', 'up', '--build', '--detach'), released(forFlotilla)]);
+
+      for (const [service, script, pattern] of probes) {
+        const [expected, actual] = await Promise.all([
+          docker(forDocker, 'compose', 'exec', '-T', service, 'sh', '-ec', script),
+          inPod(name, service, script),
+        ]);
+        assert.match(expected, pattern);
+        assert.equal(actual, expected, `${service}: ${script}`);
+      }
+    }
+    await docker(forDocker, 'compose', 'down', '--timeout=0');
+  });
+}
+
+test('a repetition changes nothing, and does not run the migration', async () => {
+  assert.match(await released(join(root, 'data')), /^Nothing to change/);
+});
+
+test('a pod spec has no password that a variable has put into a command', async () => {
+  const specs = await cluster.kubectl(['get', 'deployments,configmaps', '-n', 'processes', '-o', 'json']);
+  assert.doesNotMatch(specs, /pa\$+word/);
+});
+
+test("an address that was resolved once outlasts a release, and another project's services cannot use it", async () => {
+  const address = (await inPod('networks', 'proxy', 'ping -c1 the_app | head -n1')).replace(/.*\((.*)\).*/s, '$1');
+  const request = `timeout 2 wget -qO- http://${address}:7001/ || echo unreachable`;
+  const override = 'services: { My_App: { environment: { VERSION: 2 }, expose: [7001] } }';
+  const directory = writeFiles(join(root, 'networks'), { 'next.yaml': override });
+  assert.match(await released(directory, '-f', 'next.yaml'), /deployment\/my-app is ready/);
+
+  assert.equal(await inPod('networks', 'proxy', request), 'app\n');
+  assert.equal(await inPod('data', 'app', request), 'unreachable\n');
+});
+
+test("Docker's data stops a release until the owner chooses, and a copy has its files and owners", async () => {
+  const service = `{ image: ${plainImage}, volumes: ["kept:/seed", "./state:/state"] }`;
+  const directory = writeFiles(join(root, 'moved'), { 'compose.yaml': `services: { db: ${service} }\nvolumes: { kept: {} }` });
+  const listing = `find /seed /state ! -type l | sort | xargs stat -c '%n %a %u:%g'; readlink /seed/link; md5sum /seed/large /state/rows`;
+  await docker(directory, 'compose', 'up', '--detach');
+  const write = 'echo rows >/state/rows; chown 70:71 /state/rows; head -c 3000000 /dev/urandom >/seed/large; rm /seed/file';
+  const expected = await docker(directory, 'compose', 'exec', '-T', 'db', 'sh', '-ec', `${write}; ${listing}`);
+
+  const { stderr } = await deploy(directory);
+  assert.match(stderr, /compose.yaml:1: .*kept exists in this machine's Docker as moved_kept, but its claim would start empty/);
+  assert.match(stderr, /\.\/state has files/);
+  const flags = ['--mount=kept=copy', '--mount=./state=copy'];
+  assert.match((await deploy(directory, ...flags)).stderr, /stop its containers first: docker stop moved-db-1$/m);
+
+  // Without the image of its pod, the copy fails after it has created the claims. They must not count as the data.
+  await docker(directory, 'compose', 'stop');
+  assert.match(
+    (await deploy(directory, ...flags, '--timeout=3s')).stderr,
+    /the pod that copies the data|needs the image busybox/,
+  );
+  assert.match((await deploy(directory)).stderr, /its claim would start empty/);
+
+  await docker(directory, 'tag', plainImage, 'busybox:1.37');
+  await output(flotilla, ['image', 'load', '--state-dir', cluster.stateDir, 'busybox:1.37'], { env: engine.env });
+  await released(directory, ...flags);
+  assert.equal(await inPod('moved', 'db', listing), expected);
+  assert.match(await released(directory), /^Nothing to change/);
+});
