@@ -5,6 +5,7 @@ import { benchBackupPauses } from './backup-pauses.js';
 import { benchChurn } from './churn.js';
 import { benchCluster } from './cluster/bench-cluster.js';
 import { benchCompose } from './compose.js';
+import { benchComposeFile } from './compose-file.js';
 import { benchDeploy } from './deploy.js';
 import { benchDistantCluster } from './distance/bench-distant-cluster.js';
 import { benchDistantTransfers } from './distance/bench-distant-transfers.js';
@@ -35,6 +36,7 @@ const benchmarks = [
   benchCluster,
   benchCompose,
   benchDeploy,
+  benchComposeFile,
   benchDistantCluster,
   benchDistantTransfers,
   benchDns,
