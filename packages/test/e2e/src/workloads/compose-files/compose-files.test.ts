@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { fileRequires, isolatedNetwork, privileged, program, systemChanges } from '@flotilla/testing';
+import { fileRequires, isolatedNetwork, privileged, program, releaseRun, requires, systemChanges } from '@flotilla/testing';
 import { flotilla, TestCluster } from '../../harness/cluster.js';
 import { output, run } from '../../harness/command.js';
 import { DockerEngine } from '../../harness/docker-engine.js';
@@ -17,6 +17,8 @@ const { after, before, test } = fileRequires(systemChanges, privileged, isolated
 
 const root = mkdtempSync(join(tmpdir(), 'flotilla-compose-files-'));
 const timeoutMs = 300_000;
+/** `all` has time for one project, the one with two releases. */
+const inRelease = requires(releaseRun);
 let cluster: TestCluster;
 let engine: DockerEngine;
 
@@ -60,7 +62,7 @@ after(async () => {
 });
 
 for (const { name, files, changes, probes } of comparedProjects) {
-  test(`the containers of the project "${name}" see the same as under Docker Compose`, async () => {
+  test(`the containers of the project "${name}" see the same as under Docker Compose`, changes ? {} : inRelease, async () => {
     // Each has its own directory and name, because Flotilla would ask about Docker's data.
     const [forDocker, forFlotilla] = [join(root, `docker-${name}`), join(root, name)];
     for (const written of changes === undefined ? [files] : [files, changes]) {
@@ -84,23 +86,27 @@ test('a repetition changes nothing, and does not run the migration', async () =>
   assert.match(await released(join(root, 'data')), /^Nothing to change/);
 });
 
-test('a pod spec has no password that a variable has put into a command', async () => {
+test('a pod spec has no password that a variable has put into a command', inRelease, async () => {
   const specs = await cluster.kubectl(['get', 'deployments,configmaps', '-n', 'processes', '-o', 'json']);
   assert.doesNotMatch(specs, /pa\$+word/);
 });
 
-test("an address that was resolved once outlasts a release, and another project's services cannot use it", async () => {
-  const address = (await inPod('networks', 'proxy', 'ping -c1 the_app | head -n1')).replace(/.*\((.*)\).*/s, '$1');
-  const request = `timeout 2 wget -qO- http://${address}:7001/ || echo unreachable`;
-  const override = 'services: { My_App: { environment: { VERSION: 2 }, expose: [7001] } }';
-  const directory = writeFiles(join(root, 'networks'), { 'next.yaml': override });
-  assert.match(await released(directory, '-f', 'next.yaml'), /deployment\/my-app is ready/);
+test(
+  "an address that was resolved once outlasts a release, and another project's services cannot use it",
+  inRelease,
+  async () => {
+    const address = (await inPod('networks', 'proxy', 'ping -c1 the_app | head -n1')).replace(/.*\((.*)\).*/s, '$1');
+    const request = `timeout 2 wget -qO- http://${address}:7001/ || echo unreachable`;
+    const override = 'services: { My_App: { environment: { VERSION: 2 }, expose: [7001] } }';
+    const directory = writeFiles(join(root, 'networks'), { 'next.yaml': override });
+    assert.match(await released(directory, '-f', 'next.yaml'), /deployment\/my-app is ready/);
 
-  assert.equal(await inPod('networks', 'proxy', request), 'app\n');
-  assert.equal(await inPod('data', 'app', request), 'unreachable\n');
-});
+    assert.equal(await inPod('networks', 'proxy', request), 'app\n');
+    assert.equal(await inPod('data', 'app', request), 'unreachable\n');
+  },
+);
 
-test("Docker's data stops a release until the owner chooses, and a copy has its files and owners", async () => {
+test("Docker's data stops a release until the owner chooses, and a copy has its files and owners", inRelease, async () => {
   const service = `{ image: ${plainImage}, volumes: ["kept:/seed", "./state:/state"] }`;
   const directory = writeFiles(join(root, 'moved'), { 'compose.yaml': `services: { db: ${service} }\nvolumes: { kept: {} }` });
   const listing = `find /seed /state ! -type l | sort | xargs stat -c '%n %a %u:%g'; readlink /seed/link; md5sum /seed/large /state/rows`;
