@@ -13,7 +13,7 @@ test('a Compose file is explained when it is named, or is all that a directory h
   await assert.rejects(readInput({ filename: [join(both, 'app.yaml'), join(both, 'compose.yaml')] }), explanation);
   assert.match(
     await readProject(t, { 'compose.yaml': compose }),
-    /compose.yaml, which is a Docker Compose file.*Error: .*pass -f \S+compose.yaml$/s,
+    /compose.yaml, which is a Docker Compose file.*Error: .*pass -f compose.yaml$/s,
   );
 });
 

@@ -115,6 +115,7 @@ export class Storage {
 
     const localData = facts.localVolumes.has(subject) ? "exists in this machine's Docker" : undefined;
     const name = uniqueLabel(subject);
+    if (!this.#exists(name)) report.note(`Kept between releases: ${subject}, a volume without a name, in the claim ${name}`);
     this.#use(member, mount, { name, subject, from: facts.localVolumes.get(subject) ?? subject, localData });
     return { claim: name, subPath: '' };
   }

@@ -90,7 +90,9 @@ export function translate(project: Project, facts: Facts): Translation {
     closedPorts(member, [...sites, ...published]).map((port) => `${member.name}:${port}`),
   );
   if (closed.length > 0)
-    report.note(`Not published: ${abridged(closed)}. To publish a port, pass --site SERVICE=HOST or --publish SERVICE:PORT`);
+    report.note(
+      `Not published: ${abridged(closed)}. Other services reach them; visitors need --site SERVICE=HOST or --publish SERVICE:PORT`,
+    );
   for (const { claim } of storage.copies) report.note(`Copied first: this machine's data, into the claim ${claim}`);
 
   return {

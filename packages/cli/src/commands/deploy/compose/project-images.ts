@@ -127,7 +127,9 @@ async function registryDigest(
 ): Promise<string | undefined> {
   const { catalog, answers, signal } = request;
   const isLoaded = catalog !== undefined && findLoadedImage(catalog, qualifiedImageName(reference)) !== undefined;
-  if (!isTag(reference) || answers.has(reference) || isLoaded) return undefined;
+  // The application's record has an earlier `--image-from`, which only the planning reads.
+  const isPlanned = answers.has(reference) || (earlier !== undefined && earlier.digest === undefined);
+  if (!isTag(reference) || isPlanned || isLoaded) return undefined;
   if (image.inspection.RepoDigests?.some((name) => name.endsWith(`@${earlier?.digest}`))) return earlier?.digest;
 
   const { kind, digest } = await originOf(reference, image.inspection, async () => {

@@ -118,6 +118,10 @@ test(
       assert.match(await prepare(), expected);
     }
     assert.equal(readFileSync(join(directory, 'calls'), 'utf8'), 'pull -- db \n');
+
+    // As after `--image-from postgres=build`.
+    remembered = { db: { reference: 'postgres', volumes: [], ports: [], cmd: [] } };
+    assert.equal(await prepare(), 'undefined /2021 ');
   },
 );
 
