@@ -5,7 +5,7 @@ import { planLaunch } from './builtin/fallback/plan-launch.js';
 import { bindStaged } from './builtin/prepare/id-mapped-bind.js';
 import { resolveSources } from './builtin/prepare/mount-sources.js';
 import { copyUnchangedFiles, type ListedFile } from './copy-files.js';
-import { fillVolume } from './pinned/fill-volume.js';
+import { fillVolume } from './fill-volume.js';
 import { applyFsGroup } from './pinned/ownership.js';
 import { readVolumeFile } from './pinned/read-volume-file.js';
 import { layOutRoot, workingDirectory } from './process/container-environment.js';

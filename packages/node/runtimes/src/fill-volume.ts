@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { lstat, mkdir, opendir, readdir, rename } from 'node:fs/promises';
 import { ignoreCodes } from '@flotilla/base';
-import { runProgram } from '../builtin/run-program.js';
-import { TreeCopy } from './copy-tree.js';
-import { PinnedPath } from './pinned-path.js';
-import { removeEntry } from './walk-tree.js';
+import { runProgram } from './builtin/run-program.js';
+import { TreeCopy } from './pinned/copy-tree.js';
+import { PinnedPath } from './pinned/pinned-path.js';
+import { removeEntry } from './pinned/walk-tree.js';
 
 // A fill has three steps, and needs no lock between the nodes that share a volume:
 // 1. Copy into a draft, a directory of the volume. A draft is never data, and anyone may discard it.
