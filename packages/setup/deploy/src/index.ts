@@ -1,5 +1,12 @@
 export { type ChoiceFlags, parseChoices } from './compose/choices.js';
-export type { Facts as ComposeFacts, HostFile, HostPath, ImageFacts, Memory as ComposeMemory } from './compose/facts.js';
+export {
+  type Facts as ComposeFacts,
+  type HostFile,
+  type HostPath,
+  type ImageFacts,
+  imageAnnotation,
+  type Memory as ComposeMemory,
+} from './compose/facts.js';
 export { imageNameOf, type Project, parseProject } from './compose/model.js';
 export { mountedBytesMax, mountedFilesMax } from './compose/mounts.js';
 export { toLabel } from './compose/names.js';

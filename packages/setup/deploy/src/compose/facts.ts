@@ -1,6 +1,9 @@
 import type { Choices } from './choices.js';
 import type { Healthcheck } from './model.js';
 
+/** On a workload or Job: its `ImageFacts` as JSON. A workload that stays after a failed release thus keeps them. */
+export const imageAnnotation = 'flotilla.local/image';
+
 /** What a release needs to know of an image. */
 export interface ImageFacts {
   /** As the file names it. */
@@ -32,8 +35,6 @@ export interface HostPath {
 
 /** What one release leaves for the next, in a ConfigMap. */
 export interface Memory extends Partial<Choices> {
-  /** By service. */
-  readonly images?: Readonly<Record<string, ImageFacts>>;
   /** The claim that each `SERVICE:PATH` mounts. */
   readonly claims?: Readonly<Record<string, string>>;
   /** The CPU architecture of the builds. */

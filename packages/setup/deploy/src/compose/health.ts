@@ -39,7 +39,10 @@ export function healthOf(member: Member, variables: Variables): Health | undefin
   const retries = check.retries || defaults.retries;
 
   const [form, ...words] = check.test ?? [];
-  const command = form === 'CMD-SHELL' ? ['/bin/sh', '-c', ...variables.command(words)] : variables.command(words);
+  const command =
+    form === 'CMD-SHELL'
+      ? ['/bin/sh', '-c', ...variables.command('healthcheck', words)]
+      : variables.command('healthcheck', words);
   const probe = { exec: { command }, timeoutSeconds };
   return {
     probes: {

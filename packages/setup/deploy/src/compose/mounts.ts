@@ -47,7 +47,15 @@ export function mountsOf(context: Context, storage: Storage, member: Member, mem
       pod.add(target, { image: { reference: source ?? '' } }, { subPath: mount.image?.subpath, readOnly: true });
     } else if (type === 'bind' || type === 'volume') {
       // Such a volume, as `/app/node_modules`, only keeps a mounted source directory from hiding the image's files.
-      if (source === undefined && omitted.some((outer) => isWithin(outer, target))) continue;
+      const isDeclared = owner.image?.volumes.some((path) => absolute(path) === target);
+      if (source === undefined && !isDeclared && omitted.some((outer) => isWithin(outer, target))) {
+        context.report.ignore(
+          member.name,
+          `the volume ${target}`,
+          'the directory around it is not mounted; a named volume would be kept',
+        );
+        continue;
+      }
 
       const backing = backingOf(storage, { owner, mount }, member);
       if (backing === undefined) omitted.push(target);
@@ -65,7 +73,22 @@ export function mountsOf(context: Context, storage: Storage, member: Member, mem
     const limit = `${mebibytesText(mountedBytesMax)} and ${mountedFilesMax} files`;
     context.report.refuse(member.path, `its mounted files exceed the limit of ${limit}; put the large ones into its image`);
   }
+  checkResolver(context, member, mounts.files);
   return mounts;
+}
+
+/** nginx's `resolver` uses neither the pod's DNS server nor its search domains, so every request would fail. */
+function checkResolver({ report }: Context, { path, service }: Member, files: Mounts['files']): void {
+  const isInFile = files
+    .values()
+    .some((content) => /^[^#\n]*\bresolver\s+127\.0\.0\.11\b/m.test(Buffer.from(content).toString()));
+  if (!isInFile && !Object.values(service.environment ?? {}).includes('127.0.0.11')) return;
+  const advice =
+    'remove that resolver, and name other services without a variable, as in "proxy_pass http://web"; they keep their addresses';
+  report.refuse(
+    [...path, isInFile ? 'volumes' : 'environment'],
+    `uses 127.0.0.11, the DNS server that only Docker has; ${advice}`,
+  );
 }
 
 export function claimVolume(claimName: string): Volume {

@@ -1,6 +1,7 @@
 /** A claim is on one node, so services that are connected through claims must all run there. */
 
 import { type Context, type Member, ownValue } from './member.js';
+import { imageNameOf } from './model.js';
 
 export interface ClaimUser {
   readonly member: Member;
@@ -54,8 +55,9 @@ function reportGroup({ facts, report }: Context, group: readonly ClaimUser[], cl
   report.refuse(group.at(-1)?.member.path ?? [], `the claims of ${names} must be on one node, but ${places}; do not mount both`);
 }
 
-function architectureOf({ facts }: Context, { service: { platform, build } }: Member): string | undefined {
-  const stated = platform?.split('/')[1];
-  if (stated === undefined) return build && facts.architecture;
+function architectureOf({ project, facts }: Context, { service, imageName }: Member): string | undefined {
+  const stated = service.platform?.split('/')[1];
+  const isBuilt = Object.entries(project.services).some(([name, { build }]) => build && imageNameOf(project, name) === imageName);
+  if (stated === undefined) return isBuilt ? facts.architecture : undefined;
   return stated.replace('x86_64', 'amd64').replace('aarch64', 'arm64');
 }

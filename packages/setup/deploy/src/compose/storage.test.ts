@@ -171,3 +171,26 @@ test('services that claims connect get one node, or are refused if their claims 
   assert.match(translated(services, { project: { volumes }, claims }).refusals, /data is on a, and other is on b/);
   assert.equal(translated({ db: services.db, web: services.web }, { project: { volumes }, claims }).refusals, '');
 });
+
+test('a volume of the image is kept below a directory that is not mounted', () => {
+  const setting = {
+    paths: { '/home/me/shop': { a: '' } },
+    images: { db: { volumes: ['/app/data'] } },
+    flags: { mount: ['.=none'] },
+  };
+  assert.deepEqual(claimsOf(mounting([bind('.', '/app')], setting)), ['db-app-data']);
+});
+
+test('a read-only part of a data directory shows the data of its claim, and the plan says that it is not sent', () => {
+  const paths = { '/home/me/shop/data': { 'uploads/a': '' }, '/home/me/shop/data/uploads': { a: '' } };
+  const mounts = [bind('./data'), bind('./data/uploads', '/uploads', { read_only: true })];
+  const result = mounting(mounts, { paths, flags: { mount: ['./data=copy'] } });
+  assert.deepEqual([result.refusals, result.object('Secret/db-files')], ['', undefined]);
+  assert.match(result.notes.join(), /Not sent: the files of \.\/data\/uploads, .* --mount \.\/data\/uploads=files/);
+});
+
+test("a configuration that names Docker's DNS server is refused", () => {
+  const refusalsOf = (text: string) => mounting([bind('./n.conf')], { paths: { '/home/me/shop/n.conf': text } }).refusals;
+  assert.match(refusalsOf('http { resolver 127.0.0.11 valid=10s; }'), /the DNS server that only Docker has/);
+  assert.equal(refusalsOf('# resolver 127.0.0.11;'), '');
+});

@@ -141,7 +141,8 @@ export class Storage {
       );
 
     const found = facts.readHostPath(source);
-    if (this.#isClaim(source)) return this.#directoryClaim(member, mount);
+    const isInClaim = found.kind !== 'file' && choice !== 'files' && this.#claimsAround(source).length > 0;
+    if (isInClaim) return this.#directoryClaim(member, mount);
     if (found.kind === 'missing')
       return ask(
         `${subject} does not exist; create it, or pass ${flagFor(subject, 'empty')} for a directory that the cluster keeps`,
@@ -203,12 +204,23 @@ export class Storage {
     return isWritten && isEmpty && !isMissingFile;
   }
 
+  /** The mounted directories that hold data and contain this one, or are it, the outermost first. */
+  #claimsAround(source: string): readonly string[] {
+    const outer = this.#binds.flatMap(({ source: other = '' }) => (isWithin(other, source) && this.#isClaim(other) ? other : []));
+    return outer.sort((a, b) => a.length - b.length);
+  }
+
   /** Directories that contain each other share the claim of the outermost. */
   #directoryClaim(member: Member, mount: Mount): Backing {
     const { source = '' } = mount;
-    const outer = this.#binds.flatMap(({ source: other = '' }) => (isWithin(other, source) && this.#isClaim(other) ? other : []));
-    const [directory = source] = outer.sort((a, b) => a.length - b.length);
+    const [directory = source] = this.#claimsAround(source);
     const subject = this.#subjectOf(directory);
+    if (mount.read_only && this.#context.facts.readHostPath(source).files.length > 0) {
+      const own = this.#subjectOf(source);
+      this.#context.report.note(
+        `Not sent: the files of ${own}, because ${subject} is a claim. To send them, pass ${flagFor(own, 'files')}`,
+      );
+    }
 
     const { files, obstacle } = this.#context.facts.readHostPath(directory);
     const hasData = obstacle !== undefined || files.length > 0;

@@ -91,8 +91,34 @@ test('only Secrets have the environment, and the arguments that a variable has c
   const text = `command: sh -c "echo $$HOME $$(id)" -p\${PASSWORD}`;
   const result = translated({ web: { ...web, healthcheck: { test: ['CMD-SHELL', 'ping hunter2'] } } }, { text });
   assert.doesNotMatch(JSON.stringify(result.objects.filter(({ kind }) => kind !== 'Secret')), /hunter2/);
-  assert.deepEqual(containerOf(result)['args'], ['sh', '-c', 'echo $$HOME $$(id)', '$(FLOTILLA_ARGUMENT_2)']);
-  assert.equal(fieldAt(result.object('Secret/web-env'), 'data', 'FLOTILLA_ARGUMENT_2'), btoa('-phunter2'));
+  const [, key = ''] =
+    /^sh,-c,echo \$\$HOME \$\$\(id\),\$\((FLOTILLA_ARGUMENT_\w+)\)$/.exec(String(containerOf(result)['args'])) ?? [];
+  assert.equal(fieldAt(result.object('Secret/web-env'), 'data', key), btoa('-phunter2'));
+});
+
+test('a password that the file itself has is not in a pod either', () => {
+  const commands = [
+    ['--requirepass', 'hunter2'],
+    ['sh -c "redis-server --requirepass hunter2"'],
+    ['--token=hunter2'],
+    ['pg://a:hunter2@db'],
+  ];
+  const services = [
+    ...commands.map((command) => ({ command })),
+    { command: ['-phunter2'], environment: { ROOT_PASSWORD: 'hunter2' } },
+  ];
+  for (const web of services) assert.doesNotMatch(JSON.stringify(translated({ web }).object('Deployment/web')), /hunter2/);
+  assert.deepEqual(containerOf(translated({ web: { command: ['valkey-server', '--port', '1'] } }))['args'], [
+    'valkey-server',
+    '--port',
+    '1',
+  ]);
+});
+
+test('a hidden argument keeps its key when another is added before it', () => {
+  const keyOf = (...command: string[]) =>
+    listAt(containerOf(translated({ web: { command } }, { text: '--size --auth' })), 'args').at(-1);
+  assert.equal(keyOf('--size', '256mb', '--auth', 'hunter2'), keyOf('--auth', 'hunter2'));
 });
 
 test("Compose's doubled dollar signs are single again", () => {
@@ -172,14 +198,14 @@ test('a limit reserves nothing', () => {
 });
 
 test("a registry's image is named by its digest, and a build keeps to the CPU that it is for", () => {
-  const services = { db: { image: 'postgres' }, web: { image: undefined, build: {} } };
+  const services = { db: { image: 'postgres' }, web: { image: undefined, build: {} }, worker: { image: 'shop-web' } };
   const result = translated(services, { images: { db: { digest: 'sha256:1' } }, architecture: 'arm64' });
   assert.deepEqual(
     [containerOf(result, 'Deployment/db')['image'], containerOf(result)['image']],
     ['postgres@sha256:1', 'shop-web'],
   );
   const architectureOf = (name: string) => fieldAt(podOf(result, name), 'nodeSelector', 'kubernetes.io/arch');
-  assert.deepEqual(['Deployment/db', 'Deployment/web'].map(architectureOf), [undefined, 'arm64']);
+  assert.deepEqual(['Deployment/db', 'Deployment/web', 'Deployment/worker'].map(architectureOf), [undefined, 'arm64', 'arm64']);
 });
 
 test('only services with a common network reach each other, and an internal one reaches nothing else', () => {

@@ -130,7 +130,6 @@ function memoryOf({ project, facts, choices }: Context, storage: Storage, unset:
     mounts: Object.fromEntries(mounts),
     // A variable that has been set since then must not vanish again unnoticed.
     unset,
-    images: ofServices(facts.images),
     claims: Object.fromEntries(storage.mounted),
     architecture: facts.architecture,
   };

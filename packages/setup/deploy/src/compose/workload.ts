@@ -3,6 +3,7 @@
 import { type ComposePod, type Container, composeNames, type KubernetesObject, type PodSpec } from '@flotilla/api';
 import { afterAnnotation, repeatAnnotation } from '../plan/prerequisites.js';
 import { probeAnnotation } from '../wait/added-probe.js';
+import { imageAnnotation } from './facts.js';
 import { healthcheckOf, healthOf, toSeconds } from './health.js';
 import { manifest, secretOf } from './manifest.js';
 import type { Context, Member } from './member.js';
@@ -29,25 +30,28 @@ export function workloadOf(context: Context, member: Member, parts: Parts): read
   const { members, mounts, portToAwait } = parts;
   const order = service.deploy?.update_config?.order ?? (mounts.writesToClaim ? 'stop-first' : 'start-first');
   const stopsFirst = order === 'stop-first' && !member.isJob;
-  const variables = new Variables(member, `${label}-env`, context.facts.text);
+  const variables = new Variables(context, member);
   const template = templateOf(context, member, { ...parts, variables, isAlone: stopsFirst && replicas === 1 });
-  const secrets = [...secretOf(`${label}-env`, variables.data), ...secretOf(`${label}-files`, mounts.files)];
+  const secrets = [...secretOf(variables.name, variables.data), ...secretOf(`${label}-files`, mounts.files)];
 
   checkDependencies(context, member, members);
-  const after = { [afterAnnotation]: prerequisitesOf(member, members) };
+  const common = {
+    [afterAnnotation]: prerequisitesOf(member, members),
+    ...(member.image && { [imageAnnotation]: JSON.stringify(member.image) }),
+  };
   if (member.isJob) {
     const spec = {
       backoffLimit: retriesOf(member),
       ...(replicas > 1 && { completions: replicas, parallelism: replicas }),
       template,
     };
-    const metadata = { name: label, annotations: { ...after, [repeatAnnotation]: 'on-change' } };
+    const metadata = { name: label, annotations: { ...common, [repeatAnnotation]: 'on-change' } };
     return replicas === 0 ? [] : [...secrets, manifest('batch/v1', 'Job', metadata, { spec })];
   }
 
   const strategy = stopsFirst ? { type: 'Recreate' } : { type: 'RollingUpdate', rollingUpdate: { maxUnavailable: 0 } };
   const declinesProbe = portToAwait === undefined && healthcheckOf(member) === undefined;
-  const metadata = { name: label, annotations: { ...after, ...(declinesProbe && { [probeAnnotation]: 'none' }) } };
+  const metadata = { name: label, annotations: { ...common, ...(declinesProbe && { [probeAnnotation]: 'none' }) } };
   const spec = { replicas, selector: { matchLabels: selectorOf(member) }, strategy, template };
   return [...secrets, manifest('apps/v1', 'Deployment', metadata, { spec })];
 }
@@ -79,7 +83,7 @@ interface PodParts extends Parts {
 
 function templateOf(context: Context, member: Member, parts: PodParts): object {
   const { report } = context;
-  const { service, label, replicas } = member;
+  const { service, replicas } = member;
   const { members, mounts, variables, isAlone } = parts;
   const security = securityOf(member, report);
   const container = containerOf(context, member, parts);
@@ -98,7 +102,10 @@ function templateOf(context: Context, member: Member, parts: PodParts): object {
   const volumes = [...mounts.volumes, ...unmounted.map(claimVolume)];
   // Recreate does not cover an evicted pod, whose replacement would start on the data while it still stops.
   const alone = { labelSelector: { matchLabels: selectorOf(member) }, topologyKey: 'kubernetes.io/hostname' };
-  const environment = variables.data.size > 0 && { envFrom: [{ secretRef: { name: `${label}-env` } }] };
+  const environment = {
+    ...(variables.data.size > 0 && { envFrom: [{ secretRef: { name: variables.name } }] }),
+    ...(variables.entries.length > 0 && { env: variables.entries }),
+  };
   const spec = {
     containers: [{ ...container, ...environment, ...health?.probes, securityContext: security.container }],
     ...(volumes.length > 0 && { volumes }),
@@ -129,7 +136,7 @@ function containerOf({ report }: Context, member: Member, { mounts, variables, p
   const hookOf = (key: 'post_start' | 'pre_stop') => {
     const [hook, second] = service[key] ?? [];
     if (second !== undefined) report.refuse([...path, key], 'a container has one such hook; join the commands with sh -c');
-    return hook && { exec: { command: variables.command(hook.command) } };
+    return hook && { exec: { command: variables.command(key, hook.command) } };
   };
   const [postStart, preStop] = [hookOf('post_start'), hookOf('pre_stop')];
 
@@ -138,10 +145,9 @@ function containerOf({ report }: Context, member: Member, { mounts, variables, p
     image: image?.digest === undefined ? imageName : `${imageName}@${image.digest}`,
     // Otherwise a restart could upgrade a database whose tag is `latest`.
     imagePullPolicy: 'IfNotPresent',
-    ...(first.length > 0 && { command: variables.command(first) }),
-    ...(rest.length > 0 && { args: variables.command(rest) }),
+    ...(first.length > 0 && { command: variables.command('entrypoint', first) }),
+    ...(rest.length > 0 && { args: variables.command('command', rest) }),
     ...(workingDir && { workingDir }),
-    ...(variables.entries.length > 0 && { env: variables.entries }),
     ...(portToAwait !== undefined && { ports: [{ containerPort: portToAwait }] }),
     ...(mounts.volumeMounts.length > 0 && { volumeMounts: [...mounts.volumeMounts] }),
     ...resourcesOf(member),

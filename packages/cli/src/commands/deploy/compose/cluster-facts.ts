@@ -4,18 +4,22 @@ import {
   hasReason,
   ignoreNotFound,
   isLocalDirectory,
+  isRecord,
+  type KubernetesObject,
   type Node,
   readJson,
   resourceTypes,
 } from '@flotilla/api';
 import { ConfigError, inBatches } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
-import { type ComposeFacts, type ComposeMemory, memoryKey, memoryName } from '@flotilla/deploy';
+import { type ComposeFacts, type ComposeMemory, type ImageFacts, imageAnnotation, memoryKey, memoryName } from '@flotilla/deploy';
 import { architectureOf } from '../images/architectures.js';
 import { clusterImages, unlessHidden } from '../images/cluster-images.js';
 import { isUnfinishedCopy } from './copy-data.js';
 
 export interface ClusterFacts extends Pick<ComposeFacts, 'memory' | 'claims' | 'issuesCertificates' | 'architecture'> {
+  /** The images that the namespace's workloads have, and then those of its Jobs. */
+  readonly running: readonly ImageFacts[];
   /** False only if the nodes could be listed, and none has what a Compose service needs. */
   readonly mayRunServices: boolean;
 }
@@ -28,9 +32,11 @@ export async function readClusterFacts(
   signal: AbortSignal,
 ): Promise<ClusterFacts> {
   const configMaps = client.resource(resourceTypes.configMaps);
-  const [stored, claims, nodes, issuesCertificates] = await Promise.all([
+  const [stored, claims, deployments, jobs, nodes, issuesCertificates] = await Promise.all([
     configMaps.get(memoryName(application), { namespace, signal }).catch(ignoreNotFound),
     client.resource(resourceTypes.persistentVolumeClaims).list({ namespace, signal }),
+    client.resource(resourceTypes.deployments).list({ namespace, signal }),
+    client.resource(resourceTypes.jobs).list({ namespace, signal }),
     clusterImages(client, signal).nodes(),
     configMaps.get(acmeNames.settings, { namespace: acmeNames.namespace, signal }).then(
       ({ data }) => data?.['acceptTerms'] === 'true',
@@ -57,11 +63,17 @@ export async function readClusterFacts(
   });
   return {
     memory,
+    running: [...deployments.items, ...jobs.items].flatMap(imageFactsOf),
     claims: Object.fromEntries(described),
     issuesCertificates,
     architecture: chooseArchitecture(able ?? [], memory.architecture),
     mayRunServices: able?.length !== 0,
   };
+}
+
+function imageFactsOf({ metadata }: KubernetesObject): readonly ImageFacts[] {
+  const { value } = readJson(metadata.annotations?.[imageAnnotation] ?? '');
+  return isRecord(value) ? [{ reference: '', volumes: [], ports: [], cmd: [], ...value }] : [];
 }
 
 /** @returns undefined unless the volume is a directory of a node, and the user may read it */

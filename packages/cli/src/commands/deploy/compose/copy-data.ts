@@ -8,7 +8,7 @@ import { execInPod } from '@flotilla/client';
 import type { DataCopy, SessionOptions } from '@flotilla/deploy';
 import { withProgress } from '@flotilla/process';
 import { workloadSpecOf } from '../images/workloads.js';
-import { archiveRoot, readData } from './local-volumes.js';
+import { archiveRoot, readData, refuseRunningSources } from './local-volumes.js';
 
 /** On a claim until all its data has arrived. Such a claim counts as missing, so no service starts on half of its data. */
 const unfinishedAnnotation = 'flotilla.local/unfinished-copy';
@@ -21,6 +21,7 @@ const pollMs = 200;
 const claimType: ResourceNames = resourceTypes.persistentVolumeClaims;
 
 interface Copying extends Pick<SessionOptions, 'client' | 'signal' | 'timeoutMs' | 'print'> {
+  readonly project: string;
   readonly namespace: string;
   readonly objects: readonly KubernetesObject[];
   readonly copies: readonly DataCopy[];
@@ -44,6 +45,7 @@ export async function copyData(copying: Copying): Promise<void> {
     await remove(copying, resourceTypes.pods, podName);
     await remove(copying, claimType, metadata.name);
   }
+  await refuseRunningSources(copying.project, copies, signal);
   if (copies.length > 0) await createNamespace(copying);
 
   for (const spec of objects.flatMap((object) => workloadSpecOf(object) ?? [])) {

@@ -18,11 +18,11 @@ import { type Answer, parseAnswers } from '../images/flags.js';
 import { type ImageFlags, imagePlanner } from '../images/index.js';
 import { imageReferences } from '../images/workloads.js';
 import { readEnvSecret } from '../read-input.js';
-import { readClusterFacts } from './cluster-facts.js';
+import { type ClusterFacts, readClusterFacts } from './cluster-facts.js';
 import { copyData } from './copy-data.js';
 import type { ComposeFlags } from './flags.js';
 import { readHostPath } from './host-paths.js';
-import { findLocalVolumes, refuseRunningSources } from './local-volumes.js';
+import { findLocalVolumes } from './local-volumes.js';
 import { objectsText } from './print-objects.js';
 import { refuseProblems } from './problems.js';
 import { prepareImages } from './project-images.js';
@@ -48,17 +48,16 @@ export async function projectRelease(flags: Flags): Promise<(options: Options) =
   return async (options) => {
     const { client, signal, isDryRun } = options;
     const { project, files } = loaded;
-    const { notes: earlyNotes, ...facts } = await gatherFacts(loaded, choices, options);
+    const { notes: earlyNotes, running, ...facts } = await gatherFacts(loaded, choices, options);
 
     // A build takes minutes, so whatever is wrong without the images comes first.
-    const { problems, copies } = translate(project, facts);
+    const { problems } = translate(project, facts);
     const certain = problems.filter(({ kind }) => kind !== 'image');
     if (!isDryRun) refuseProblems(certain, files);
-    if (!isDryRun) await refuseRunningSources(project.name, copies, signal);
 
-    const { architecture, memory, application, namespace } = facts;
+    const { architecture, application, namespace } = facts;
     const catalog = await clusterImages(client, signal).catalog();
-    const prepared = await prepareImages(loaded, { isDryRun, architecture, remembered: memory.images, catalog, answers, signal });
+    const prepared = await prepareImages(loaded, { isDryRun, architecture, running, catalog, answers, signal });
     const translation = translate(project, { ...facts, images: prepared.images });
     refuseProblems(translation.problems, files);
 
@@ -70,7 +69,7 @@ export async function projectRelease(flags: Flags): Promise<(options: Options) =
     }
 
     const planImages = imagePlanner({ imageFrom: imageAnswers(project, translation.objects, prepared.builds, answers) });
-    const copying = { ...options, ...translation, namespace, localImages: prepared.local };
+    const copying = { ...options, ...translation, project: project.name, namespace, localImages: prepared.local };
     return release({
       ...options,
       app: application,
@@ -109,7 +108,7 @@ async function gatherFacts(
   { project, files, directory, unset, variables }: LoadedProject,
   flags: ComposeFacts['flags'],
   { client, signal, isDryRun, namespace: given }: Options,
-): Promise<ComposeFacts & { readonly notes: readonly string[] }> {
+): Promise<ComposeFacts & Pick<ClusterFacts, 'running'> & { readonly notes: readonly string[] }> {
   const application = toLabel(project.name);
   const namespace = given ?? application;
   if (given === undefined && application.startsWith('kube-'))

@@ -3,7 +3,7 @@
 import { rmSync } from 'node:fs';
 import { findLoadedImage, type ImageCatalog, qualifiedImageName } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
-import { type ComposeMemory, type ImageFacts, imageNameOf } from '@flotilla/deploy';
+import { type ImageFacts, imageNameOf } from '@flotilla/deploy';
 import { createArchiveDirectory } from '../../image/send-archive.js';
 import { findLocalImages, type Inspection, type LocalImage } from '../images/engines.js';
 import { exportImage } from '../images/export-image.js';
@@ -25,7 +25,8 @@ interface ImageConfig {
 interface Request {
   readonly isDryRun: boolean;
   readonly architecture: string | undefined;
-  readonly remembered: ComposeMemory['images'];
+  /** Those of the cluster. The first of a reference counts. */
+  readonly running: readonly ImageFacts[];
   readonly catalog: ImageCatalog | undefined;
   /** From `--image-from`. */
   readonly answers: ReadonlyMap<string, Answer>;
@@ -47,7 +48,7 @@ export async function prepareImages({ compose, project }: LoadedProject, request
   const { isDryRun, architecture, answers, signal } = request;
   const services = Object.entries(project.services).map(([name, { build, pull_policy: policy }]) => {
     const reference = imageNameOf(project, name);
-    const earlier = Object.values(request.remembered ?? {}).find((facts) => facts.reference === reference);
+    const earlier = request.running.find((facts) => facts.reference === reference);
     return {
       name,
       reference,

@@ -101,7 +101,14 @@ test(
     const loaded = await read();
     let remembered: Readonly<Record<string, ImageFacts>> = {};
     const prepare = async (isDryRun = false) => {
-      const request = { isDryRun, architecture: undefined, remembered, catalog: undefined, answers: new Map(), signal: t.signal };
+      const request = {
+        isDryRun,
+        architecture: undefined,
+        running: Object.values(remembered),
+        catalog: undefined,
+        answers: new Map(),
+        signal: t.signal,
+      };
       const { images, notes } = await prepareImages(loaded, request);
       remembered = images;
       return `${images['db']?.digest} ${images['db']?.volumes} ${notes}`;
@@ -129,7 +136,7 @@ test("a service is built for the nodes' CPU, but not in a dry run", requires(pro
   const files = { 'compose.yaml': 'services: { web: { build: . } }', 'next-shop-web': '[{ "Id": "id" }]' };
   const { directory, read } = useProject(t, files);
   const loaded = await read();
-  const request = { architecture: 'arm64', remembered: {}, catalog: undefined, answers: new Map(), signal: t.signal };
+  const request = { architecture: 'arm64', running: [], catalog: undefined, answers: new Map(), signal: t.signal };
   assert.deepEqual((await prepareImages(loaded, { ...request, isDryRun: true })).builds, []);
   assert.deepEqual((await prepareImages(loaded, { ...request, isDryRun: false })).builds, ['shop-web']);
   assert.equal(readFileSync(join(directory, 'calls'), 'utf8'), 'build -- web linux/arm64\n');
