@@ -8,7 +8,7 @@ import { ManualClock } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
 import { unmountBelow, VolumeNotResponding } from '@flotilla/runtimes';
 import { fuse, mountHungFileSystem } from '@flotilla/runtimes/testing';
-import { requires, until } from '@flotilla/testing';
+import { eventually, requires, until } from '@flotilla/testing';
 import { planCopies, requireDirectory, type VolumeBackupDeps } from '../backup/node-volumes.js';
 import { volumeStatsWaitMs } from '../limits.js';
 import { stopPods } from '../stop-pods.js';
@@ -28,7 +28,11 @@ const kinds: Record<string, { volume(share: string): Volume; mountPoint: string 
 
 async function setUp(t: TestContext, mountPoint: string) {
   let disconnect = () => {};
-  t.after(() => disconnect());
+  // A helper that was killed holds the share until it has exited, which it may do only once the share is disconnected.
+  t.after(() => {
+    disconnect();
+    return eventually('the share is unmounted', () => unmountBelow(node.dir));
+  });
   const node = await open(t, {}, true);
   const share = join(node.dir, mountPoint);
   disconnect = mountHungFileSystem(share);
