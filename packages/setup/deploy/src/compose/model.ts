@@ -12,12 +12,12 @@ export interface Project {
   readonly configs?: Readonly<Record<string, FileSource>>;
 }
 
-export interface Network {
+interface Network {
   readonly internal?: boolean;
   readonly external?: boolean;
 }
 
-export interface Volume {
+interface Volume {
   /** Its name in the engine. */
   readonly name: string;
   readonly external?: boolean;
@@ -25,7 +25,7 @@ export interface Volume {
   readonly 'x-flotilla'?: unknown;
 }
 
-export interface FileSource {
+interface FileSource {
   readonly file?: string;
   readonly environment?: string;
   readonly content?: string;
@@ -50,7 +50,7 @@ export interface Mount {
   readonly image?: { readonly subpath?: string };
 }
 
-export interface Port {
+interface Port {
   readonly target: number;
   readonly published?: string;
   readonly protocol?: string;
@@ -65,7 +65,7 @@ export interface Healthcheck {
   readonly start_period?: string;
 }
 
-export interface Hook {
+interface Hook {
   readonly command: readonly string[];
 }
 

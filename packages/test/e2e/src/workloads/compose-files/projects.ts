@@ -12,7 +12,7 @@ export interface ComparedProject {
 
 export const plainImage = 'localhost/plain:1';
 /** Declares a volume, a health check, an entrypoint and a stop signal. */
-export const declaringImage = 'localhost/declaring:1';
+const declaringImage = 'localhost/declaring:1';
 
 export const dockerfiles: Readonly<Record<string, string>> = {
   [plainImage]: `FROM scratch
