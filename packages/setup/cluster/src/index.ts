@@ -5,7 +5,7 @@ export { applyObject, checkAppliedName } from './addons/manifests.js';
 export { isKustomizeVersion, parseManifests, readManifests } from './addons/read-manifests.js';
 export { alertsFile } from './alerts-file.js';
 export { type ApplyOptions, applyTarget } from './apply/apply-target.js';
-export { lastAppliedAnnotation } from './apply/last-applied.js';
+export { lastAppliedAnnotation, withLastApplied } from './apply/last-applied.js';
 export { type FileSelection, type Manifest, manifestFiles, readManifestFiles } from './apply/manifest-files.js';
 export { type Target, targetOf } from './apply/target.js';
 export { backupFiles } from './backup-files.js';

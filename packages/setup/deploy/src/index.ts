@@ -9,3 +9,5 @@ export { removeApplication } from './remove-application.js';
 export { restart } from './restart.js';
 export { rollBack } from './rollback.js';
 export type { SessionOptions } from './run/with-session.js';
+export { parseAssignments } from './set/assignments.js';
+export { setValues } from './set/set-values.js';

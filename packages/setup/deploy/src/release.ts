@@ -10,6 +10,7 @@ import { describeHook, isSkippedHook, withJobsInOrder } from './plan/job-order.j
 import { sortLeftovers } from './plan/leftovers.js';
 import { planRelease } from './plan/plan.js';
 import { printPlan, type Row } from './plan/render.js';
+import { confirmSetKeys, type SetKeysOptions, setKeysWarnings, withSetKeys } from './plan/set-keys.js';
 import type { Wanted } from './plan/step.js';
 import { type Input, mainNamespaces, resolveTargets } from './plan/targets.js';
 import {
@@ -33,7 +34,7 @@ import { awaitRemovals } from './run/run-steps.js';
 import { type Locked, withSession } from './run/with-session.js';
 import { type Live, namesOf, outlasting, readAll, type Session } from './session.js';
 
-export interface ReleaseOptions extends RunOptions, Input {
+export interface ReleaseOptions extends RunOptions, Input, SetKeysOptions {
   /** The application whose whole files these are. Files without a name update what they contain, and remove nothing. */
   readonly app?: string | undefined;
   /** Whether what has left the files is removed. If it is undefined, the user is asked. */
@@ -187,7 +188,7 @@ async function planChange(session: Locked, found: Survey, images: ImagePlan, opt
   const { history, absent, skippedHooks } = found;
   const { application, newest } = history;
   const isWhole = options.app !== undefined;
-  const wanted = found.targets.map((target) => wantedOf(target, found, images, isWhole));
+  const wanted = found.targets.map((target) => withSetKeys(wantedOf(target, found, images, isWhole), target.live, options));
 
   const candidates = isWhole ? [...absent.objects, ...absent.kept] : [];
   const left = await outlasting(session, () => sortLeftovers(session, candidates, wanted));
@@ -208,7 +209,9 @@ async function planChange(session: Locked, found: Survey, images: ImagePlan, opt
   if (isWhole && !history.isReadable)
     unchecked.push('what has left the files, because you may not read the records of earlier releases');
   const title = history.isReadable ? `release ${history.nextNumber} of ${application.name}` : application.name;
-  printPlan(session, plan, { title, images: images.lines, rows, warnings: history.warnings, unchecked });
+  const warnings = [...history.warnings, ...setKeysWarnings(session.home, found.targets, options)];
+  printPlan(session, plan, { title, images: images.lines, rows, warnings, unchecked });
+  await confirmSetKeys(session.home, found.targets, options);
   if (differs && skippedHooks.length > 0)
     session.print(`Skipped hooks: ${skippedHooks.map((hook) => describeHook(session.home, hook)).join(', ')}`);
   if (options.isDryRun) for (const line of restartLines(session, plan.steps)) session.print(line);

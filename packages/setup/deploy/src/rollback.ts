@@ -20,6 +20,7 @@ import { recordWhatIsFound } from './plan/found-state.js';
 import { sortLeftovers } from './plan/leftovers.js';
 import { planRelease } from './plan/plan.js';
 import { printPlan, type Row } from './plan/render.js';
+import { setKeysAnnotation } from './plan/set-keys.js';
 import type { Step, Wanted } from './plan/step.js';
 import { belongsTo, chooseApplication, markOf } from './record/application.js';
 import { findApplication } from './record/find-application.js';
@@ -205,9 +206,12 @@ function laterObjects({ history, members, destination }: Situation): {
 function withCurrentKeys(wanted: Wanted, live: KubernetesObject | undefined): Wanted {
   if (kindOf(wanted) !== 'Secret' || live === undefined) return wanted;
 
-  const object = withField(wanted.object, ['data'], { ...recordAt(wanted.object, 'data'), ...recordAt(live, 'data') });
-  const key = annotationOf(live, checksumKeyAnnotation);
-  return { ...wanted, object: key === undefined ? object : withAnnotation(object, checksumKeyAnnotation, key) };
+  let object = withField(wanted.object, ['data'], { ...recordAt(wanted.object, 'data'), ...recordAt(live, 'data') });
+  for (const annotation of [checksumKeyAnnotation, setKeysAnnotation]) {
+    const value = annotationOf(live, annotation);
+    if (value !== undefined) object = withAnnotation(object, annotation, value);
+  }
+  return { ...wanted, object };
 }
 
 /**

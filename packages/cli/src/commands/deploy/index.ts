@@ -10,9 +10,11 @@ import { addManifestFlags, type ManifestFlags } from '../manifest-flags.js';
 import { applicationNameOf, gitCommitOf } from './describe-files.js';
 import { addImageFlags, type ImageFlags, imagePlanner } from './images/index.js';
 import { readInput } from './read-input.js';
+import { addSetFlags, type SetFlags, setWork } from './set-flags.js';
 
 type Flags = Omit<ManifestFlags, 'filename'> &
-  ImageFlags & {
+  ImageFlags &
+  SetFlags & {
     readonly filename?: readonly string[];
     readonly secret?: readonly string[];
     readonly dryRun?: boolean;
@@ -58,10 +60,10 @@ export const deploy = defineCommand<Flags>({
           .conflicts([...ofFiles, 'restart', 'remove']),
       )
       .addOption(
-        new Option('--secrets <choice>', 'for a rollback, what happens to keys of Secrets that have changed').choices([
-          'keep',
-          'restore',
-        ]),
+        new Option(
+          '--secrets <choice>',
+          'keep or restore the keys of Secrets that a rollback would change, or that the files would after --set',
+        ).choices(['keep', 'restore']),
       )
       .addOption(
         new Option('--remove', 'instead of a release, remove the application that --app names').conflicts([
@@ -76,6 +78,7 @@ export const deploy = defineCommand<Flags>({
           .argParser(repeated)
           .conflicts([...ofFiles, 'app', 'keepFailed']),
       );
+    addSetFlags(command, [...ofFiles, 'app', 'imageFrom', 'rollback', 'secrets', 'remove', 'restart']);
   },
   async run(_, flags) {
     const timeoutMs = parseTimeout(flags.timeout);
@@ -105,8 +108,8 @@ export const deploy = defineCommand<Flags>({
 
 async function workOf(flags: Flags): Promise<(options: SessionOptions) => Promise<boolean>> {
   const { filename, app, rollback, restart: restarted, secrets, withData, keepFailed: keepsFailed } = flags;
-  if (secrets !== undefined && rollback === undefined)
-    throw new ConfigError('--secrets is for --rollback; to release a .env file, pass --secret NAME=FILE');
+  if (secrets !== undefined && rollback === undefined && filename === undefined)
+    throw new ConfigError('--secrets is for --rollback and -f; to release a .env file, pass --secret NAME=FILE');
   if (withData && !flags.remove) throw new ConfigError('--with-data is for --remove');
 
   if (rollback !== undefined)
@@ -115,6 +118,7 @@ async function workOf(flags: Flags): Promise<(options: SessionOptions) => Promis
     if (app === undefined) throw new ConfigError('name the application to remove with --app; "flotilla releases" lists them');
     return (options) => removeApplication({ ...options, app, withData });
   }
+  if (flags.set !== undefined || flags.unset !== undefined) return setWork(flags);
   if (restarted !== undefined) return (options) => restart(options, restarted.join(','));
   if (filename === undefined) throw new ConfigError('name the manifests with -f FILE or -f DIRECTORY');
 
@@ -130,6 +134,7 @@ async function workOf(flags: Flags): Promise<(options: SessionOptions) => Promis
     hasNewWorkloads: flags.newWorkloads,
     createsNamespaces: flags.createNamespace,
     keepsFailed,
+    secrets,
   };
   const commit = await gitCommitOf(filename);
   return (options) => release({ ...options, ...input, ...choices, commit, planImages });

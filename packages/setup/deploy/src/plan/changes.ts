@@ -4,6 +4,7 @@ import { annotationOf, fieldAt, recordAt } from '../objects.js';
 import { applicationAnnotation } from '../record/application.js';
 import { pinnedImagesAnnotation } from './adopted-jobs.js';
 import { checksumKeyAnnotation, checksumsAnnotation } from './checksums.js';
+import { setKeysAnnotation } from './set-keys.js';
 
 type Path = readonly string[];
 
@@ -18,6 +19,7 @@ const bookkeeping: readonly string[] = [
   checksumsAnnotation,
   applicationAnnotation,
   pinnedImagesAnnotation,
+  setKeysAnnotation,
 ];
 /** Fields that only contain other fields, so that their names do not describe a change. */
 const wrappers: readonly string[] = ['spec', 'metadata', 'template', 'jobTemplate', 'containers', 'data', 'binaryData'];

@@ -1,6 +1,7 @@
 import { isRecord, type KubernetesObject, type Persisted, readJson, threeWayPatch } from '@flotilla/api';
 import { lastAppliedAnnotation } from '@flotilla/cluster';
 import { annotationOf, fieldAt, isCustom, kindOf, type Named, recordAt, withField } from '../objects.js';
+import { setKeysAnnotation, setKeysOf } from '../plan/set-keys.js';
 import { applicationAnnotation } from './application.js';
 
 /** Maps in which other programs keep keys of their own. */
@@ -42,12 +43,15 @@ export function restoringPatch(named: Named, live: Persisted, snapshot: Kubernet
   const namesReplicas = manifests.some((manifest) => fieldAt(manifest, 'spec', 'replicas') !== undefined);
   if ((keepsReplicas || !namesReplicas) && isRecord(patch['spec'])) delete patch['spec']['replicas'];
 
+  // `--unset` can remove a key that no manifest has named.
+  const changedBySet = [live, snapshot].flatMap(setKeysOf);
   for (const path of sharedMaps) {
     const written = manifests.flatMap((manifest) => [
       ...Object.keys(recordAt(manifest, ...path)),
       ...Object.keys(path[0] === 'data' ? recordAt(manifest, 'stringData') : {}),
     ]);
-    const keys = path.at(-1) === 'annotations' ? [...written, lastAppliedAnnotation] : written;
+    if (path[0] === 'data') written.push(...changedBySet);
+    const keys = path.at(-1) === 'annotations' ? [...written, lastAppliedAnnotation, setKeysAnnotation] : written;
     for (const key of keys) patch = withField(patch, [...path, key], fieldAt(snapshot, ...path, key) ?? null);
   }
   return patch;

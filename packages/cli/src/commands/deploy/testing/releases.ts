@@ -3,7 +3,16 @@ import { after, before } from 'node:test';
 import type { Deployment, KubernetesObject, Secret } from '@flotilla/api';
 import { type Clock, silentLogger } from '@flotilla/base';
 import { ApiClient, loadKubeconfig } from '@flotilla/client';
-import { listReleases, release, removeApplication, restart, rollBack, type SessionOptions } from '@flotilla/deploy';
+import {
+  listReleases,
+  parseAssignments,
+  release,
+  removeApplication,
+  restart,
+  rollBack,
+  type SessionOptions,
+  setValues,
+} from '@flotilla/deploy';
 import { systemClock, systemRandom } from '@flotilla/process';
 import { startCluster, type TestCluster } from '@flotilla/test-cluster';
 
@@ -47,6 +56,10 @@ export class Releases {
 
   rollBack(what?: string, options: RunOptions = {}): Promise<string> {
     return this.#run(options, (session) => rollBack({ ...options, ...session }, what));
+  }
+
+  set(flags: Parameters<typeof parseAssignments>[0], options: RunOptions = {}): Promise<string> {
+    return this.#run(options, (session) => setValues({ ...options, ...session }, parseAssignments(flags, {})));
   }
 
   remove(app: string, options: RunOptions = {}): Promise<string> {
