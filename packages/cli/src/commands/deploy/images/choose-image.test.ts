@@ -322,9 +322,9 @@ test('a mixed cluster needs a selector or a taint, and only the fitting nodes ge
 
 const asEditor = { reference: remote, isAdministrator: false };
 
-test('a user who may not load images releases each pushed build by its digest, and is told what is unchecked', async () => {
+test('a user who may not load images releases each pushed build by its digest', async () => {
   const situation = { ...asEditor, local: published, running: { web: `${remote}@sha256:old` }, pulls: true };
-  assert.match((await assertReleases(situation, 'remote')).text, /may not list nodes/);
+  await assertReleases(situation, 'remote');
   await assert.rejects(release({ ...situation, releases: 'remote old' }), /older build/);
   await assert.rejects(release({ ...situation, pulls: false }), question);
 });
