@@ -138,6 +138,7 @@ const verify = defineCommand<PkiFlags & SourceFlags>({
 type RestoreFlags = PkiFlags &
   SourceFlags & {
     readonly namespace?: string;
+    readonly as?: string;
     readonly restoreAccess: boolean;
     readonly schedule: boolean;
     readonly node: readonly string[];
@@ -154,6 +155,10 @@ const restore = defineCommand<RestoreFlags>({
     addPkiFlag(command);
     addSourceFlags(command);
     command.option('-n, --namespace <name>', "create this namespace's missing objects and volumes in the running cluster");
+    command.option(
+      '--as <name>',
+      'with --namespace: create a copy of this name, without hostnames or running pods, and with volumes of its own',
+    );
     command.option('--restore-access', 'with --namespace: also create the role bindings that may have been withdrawn', false);
     command.option('--no-schedule', "do not continue the repository's backup schedule, as in a rehearsal beside the original");
     listFlag(
@@ -166,11 +171,14 @@ const restore = defineCommand<RestoreFlags>({
   },
   async run([name], flags) {
     exitOnSignals();
-    const { namespace, node: nodePairs, otherStateDirs, restoreAccess: restoresAccess } = flags;
+    const { namespace, as: copy, node: nodePairs, otherStateDirs, restoreAccess: restoresAccess } = flags;
     if (restoresAccess && namespace === undefined)
       throw new ConfigError('--restore-access needs --namespace; in a new cluster, "flotilla user resume" brings the users back');
     if (flags.overwrite.length > 0 && namespace === undefined)
       throw new ConfigError('--overwrite needs --namespace; restore the cluster first, which leaves a share with data as it is');
+    if (copy !== undefined && namespace === undefined) throw new ConfigError('--as needs --namespace, which names the original');
+    if (copy !== undefined && flags.overwrite.length > 0)
+      throw new ConfigError('omit --overwrite with --as, because a copy gets new volumes');
     const isFile = name !== undefined && name !== '-' && flags.repository === undefined;
     if (isFile) await refuseSnapshot(name, flags.selection);
 
@@ -181,10 +189,18 @@ const restore = defineCommand<RestoreFlags>({
       if (otherStateDirs.length > 0)
         throw new ConfigError('--namespace restores into a running cluster; run it on a control plane');
       const holder = `"flotilla backup restore --namespace ${namespace}"`;
-      await takeLock(`${state.root} namespace ${namespace}`, { holder, waitMs: lockWaitMs, print: console.error });
+      await takeLock(`${state.root} namespace ${copy ?? namespace}`, { holder, waitMs: lockWaitMs, print: console.error });
       const reopen = name === '-' ? undefined : () => sourceOf(name, flags, reporter, { isForRestore: true });
       await withControlPlane(state, (plane) =>
-        restoreNamespace(plane, source, { namespace, nodePairs, restoresAccess, overwrite: flags.overwrite, reopen, reporter }),
+        restoreNamespace(plane, source, {
+          namespace,
+          copy,
+          nodePairs,
+          restoresAccess,
+          overwrite: flags.overwrite,
+          reopen,
+          reporter,
+        }),
       );
       return 0;
     }

@@ -27,6 +27,8 @@ import {
 
 interface Extraction {
   readonly directory: string;
+  /** By default, a volume that is restored in place is skipped if it does not fit, because it can be streamed later. */
+  readonly needsAll?: boolean;
   /** By default, the extraction ends before the disk is full. */
   readonly beforeWrite?: WriteGuard;
   /**
@@ -79,7 +81,7 @@ async function readRest(reader: ByteReader, { manifest, notes, summary }: Start,
   for (const section of [sections.keys, sections.store, sections.objects, ...volumes, ...blobSections(manifest)]) {
     if (section === sections.blob(0)) selected.push(...((await extraction?.selectBlobs?.(manifest)) ?? []));
     if (extraction === undefined || !selected.includes(section)) index[section] = await readSection(reader, section);
-    else if (optional.has(section)) index[section] = await extractIfRoom(reader, section, extraction);
+    else if (optional.has(section) && !extraction.needsAll) index[section] = await extractIfRoom(reader, section, extraction);
     else index[section] = await extractSection(reader, section, extraction);
   }
   const trailer = manifest.version === 1 ? undefined : await readText(reader, sections.notes);

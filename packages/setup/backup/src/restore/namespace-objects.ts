@@ -217,6 +217,6 @@ function withoutAnnotations(object: KubernetesObject, names: readonly string[]):
   return { ...object, metadata: { ...object.metadata, annotations: omit(object.metadata.annotations ?? {}, names) } };
 }
 
-function omit<T extends object>(object: T, optionalFields: readonly string[]): T {
+export function omit<T extends object>(object: T, optionalFields: readonly string[]): T {
   return Object.fromEntries(Object.entries(object).filter(([field]) => !optionalFields.includes(field))) as T;
 }

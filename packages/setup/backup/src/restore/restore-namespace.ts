@@ -8,6 +8,7 @@ import { readArchive } from '../archive/read-archive.js';
 import type { Reporter } from '../reporter.js';
 import { withTransit } from '../room/transit.js';
 import { withdrawnAccess } from './access.js';
+import { planCopy, requireCopyName } from './copy/plan-copy.js';
 import { createObjects } from './create-objects.js';
 import { migrateSaved, sectionsWithSwitches } from './earlier-release.js';
 import { sectionsOfImages } from './image-blobs.js';
@@ -24,6 +25,8 @@ const earlierBackupAdvice = 'restore an earlier backup; "flotilla backup list" s
 
 interface Options {
   readonly namespace: string;
+  /** The name of a copy to create instead, which runs nothing and shares nothing with the original. */
+  readonly copy?: string | undefined;
   /** The `OLD=NEW` values of `--node`, which send an old node's volumes to a new node. */
   readonly nodePairs: readonly string[];
   /** Also creates what gives access to identities that exist without the restore. */
@@ -39,13 +42,15 @@ interface Options {
  * Creates a namespace's missing objects, volumes and loaded images in a running cluster. The content of existing
  * ones is changed only with `overwrite`, so a failed restore can be repeated.
  */
-export function restoreNamespace(plane: ControlPlane, source: AsyncIterable<Buffer>, options: Options): Promise<void> {
-  const { namespace, nodePairs } = options;
+export async function restoreNamespace(plane: ControlPlane, source: AsyncIterable<Buffer>, options: Options): Promise<void> {
+  const { namespace, nodePairs, copy } = options;
   const { state, client, registry } = plane;
+  if (copy !== undefined) await requireCopyName(client, { original: namespace, copy });
   return withTransit(plane, async (directory, beforeWrite) => {
     const contents = await readArchive(source, {
       directory,
       beforeWrite,
+      needsAll: copy !== undefined,
       select(manifest) {
         parseNodeMap(nodePairs, manifest);
         if (!manifest.namespaces.includes(namespace))
@@ -69,17 +74,39 @@ export function restoreNamespace(plane: ControlPlane, source: AsyncIterable<Buff
 type Restore = ExtractedBackup & Options & Pick<ControlPlane, 'registry'>;
 
 async function restoreExtracted(restore: Restore): Promise<void> {
-  const { client, manifest, namespace, notes, reporter } = restore;
+  const { namespace, notes, reporter, copy } = restore;
   for (const { volume, message } of notes)
     if (volume === undefined || volume.claim?.namespace === namespace) reporter.warn(`the backup noted: ${message}`);
 
   const report = new NamespaceReport();
-  const errors: string[] = [];
   const { objects, volumes } = await migrateSaved(restore, await readSaved(restore));
   const wasBeingDeleted = objects.some(({ kind, metadata }) => kind === 'Namespace' && metadata.deletionTimestamp !== undefined);
   if (wasBeingDeleted) await requireNamespace(restore);
 
   const chosen = chooseObjects(restore, objects, report);
+  if (copy === undefined) return createAll(restore, { objects: chosen, volumes, savedAs: namespace }, report);
+
+  const { advice, manifest, notes: ownNotes, ...content } = planCopy(restore, chosen, { original: namespace, copy }, report);
+  // The digest identifies unfinished uploads, which a copy must not share with another restore of this backup.
+  const ofCopy = { ...restore, manifest, notes: ownNotes, namespace: copy, digest: `${restore.digest}/${copy}` };
+  await createAll(ofCopy, { ...content, savedAs: namespace }, report);
+  for (const line of advice) reporter.step(line);
+}
+
+interface Content {
+  readonly objects: readonly Persisted[];
+  readonly volumes: ReadonlyMap<string, PersistentVolume>;
+  /** The namespace's name in the archive. */
+  readonly savedAs: string;
+}
+
+async function createAll(
+  restore: Restore,
+  { objects: chosen, volumes, savedAs }: Content,
+  report: NamespaceReport,
+): Promise<void> {
+  const { client, manifest, namespace, reporter } = restore;
+  const errors: string[] = [];
   const found = await findLiveObjects(client, chosen, errors);
   // What `findLiveObjects` has omitted is of a kind that the cluster does not serve.
   const unserved = new Set(chosen.map(({ metadata }) => metadata.uid));
@@ -90,7 +117,7 @@ async function restoreExtracted(restore: Restore): Promise<void> {
   const { items: claimed, retained } = await restoreClaimedVolumes(restore, allowed, volumes, errors);
   const { items, fills } = await holdClaims(restore, claimed);
   // The images precede the pods, which would otherwise pull whatever a registry has under their names.
-  errors.push(...(await restoreNamespaceImages(restore, namespace)));
+  errors.push(...(await restoreNamespaceImages(restore, savedAs)));
   const outcomes = await createObjects(items, { reporter, otherOwners, unserved, errors });
   errors.push(...(await bindRetainedVolumes(client, retained, reporter)));
   errors.push(...(await fillClaims(restore, fills)));
@@ -111,7 +138,9 @@ async function restoreExtracted(restore: Restore): Promise<void> {
 }
 
 /** What remained of a namespace during its deletion can be restored only into one that the user has created for it. */
-async function requireNamespace({ client, namespace }: Restore): Promise<void> {
+async function requireNamespace({ client, namespace, copy }: Restore): Promise<void> {
+  if (copy !== undefined)
+    throw new ConfigError(`namespace "${namespace}" was being deleted during this backup, so ${earlierBackupAdvice}`);
   if ((await client.resource(resourceTypes.namespaces).get(namespace).catch(ignoreNotFound)) !== undefined) return;
   throw new ConfigError(
     `namespace "${namespace}" was being deleted during this backup, so ${earlierBackupAdvice}. To restore what was left of it, create the namespace first`,

@@ -3,7 +3,8 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readdirSync, readFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { eventually, fileRequires, until } from '@flotilla/testing';
 import { flotilla, type TestCluster } from '../harness/cluster.js';
@@ -135,4 +136,52 @@ test('restores a deleted namespace with its volume, and never overwrites an exis
   await inPod('echo newer >/data/file');
   assert.match(await backup('restore', file, '--namespace=backup'), /claim data exists.*: 0 objects created/s);
   assert.equal(await inPod('cat /data/file'), 'newer\n');
+});
+
+test('a copy has the data in volumes of its own, runs only what is started, and leaves the original alone', async (t) => {
+  const file = join(cluster.stateDir, 'to-copy.tar');
+  const disk = mkdtempSync(join(tmpdir(), 'flotilla-disk-'));
+  t.after(() => rmSync(disk, { recursive: true }));
+  writeFileSync(join(disk, 'file'), 'on-disk\n');
+  const size = { accessModes: ['ReadWriteMany'], storageClassName: '' };
+  const volume = { ...size, capacity: { storage: '1Gi' }, hostPath: { path: disk } };
+  const claim = { ...size, volumeName: 'backup-disk', resources: { requests: { storage: '1Gi' } } };
+  const items = [
+    { apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name: 'backup-disk' }, spec: volume },
+    { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'disk' }, spec: claim },
+  ];
+  await cluster.kubectl(['apply', '-f', '-'], { stdin: JSON.stringify({ apiVersion: 'v1', kind: 'List', items }) });
+  t.after(() => cluster.kubectl(['delete', 'pv', 'backup-disk', '--wait=false']));
+
+  const files = join(cluster.stateDir, 'app.yaml');
+  const withDisk = manifests
+    .replaceAll('[sleep, "3600"]', '[httpd, -f]')
+    .replaceAll('mountPath: /data }', '$&, { name: disk, mountPath: /disk }')
+    .replaceAll('claimName: data } }', '$&, { name: disk, persistentVolumeClaim: { claimName: disk } }');
+  writeFileSync(files, withDisk.replace(/---\napiVersion: batch.*?(?=---)/s, ''));
+  const deploy = async (namespace: string) => {
+    const { code, stdout, stderr } = await cluster.flotilla('deploy', '-n', namespace, '--app=app', '-f', files);
+    assert.equal(code, 0, stdout + stderr);
+  };
+  await deploy('backup');
+  await eventually('the new pod runs', () => inPod('echo original >/data/file; cat /disk/file'));
+  await backup('create', file);
+  const versions = () => cluster.kubectl(['get', 'deploy,svc,pvc,secrets', '-o', 'jsonpath={..resourceVersion}']);
+  const before = await versions();
+
+  const inCopy = (...args: readonly string[]) => cluster.kubectl(['-n', 'backup-copy', ...args]);
+  const report = await backup('restore', file, '-n', 'backup', '--as', 'backup-copy');
+  assert.match(report, /^ +kubectl -n backup-copy scale deployment\/app --replicas=1$/m);
+  assert.equal(await inCopy('get', 'pods,jobs,secrets', '-o', 'name'), '');
+  assert.match(await backup('restore', file, '-n', 'backup', '--as', 'backup-copy'), /: 0 objects created/);
+
+  await deploy('backup-copy');
+  const script = 'cat /data/file /disk/file; echo copy | tee /data/file >/disk/file';
+  assert.equal(await inCopy('exec', 'deploy/app', '--', 'sh', '-ec', script), 'original\non-disk\n');
+
+  await cluster.kubectl(['delete', 'namespace', 'backup-copy']);
+  await eventually("the copy's volumes are erased", async () =>
+    assert.doesNotMatch(await cluster.kubectl(['get', 'pv']), /backup-copy/),
+  );
+  assert.deepEqual([await inPod('cat /data/file /disk/file'), await versions()], ['original\non-disk\n', before]);
 });
