@@ -150,3 +150,21 @@ describe('--set', { concurrency: true }, () => {
     assert.deepEqual(await app.records(), ['1 good', '2 good']);
   });
 });
+
+test("the role edit releases files with its namespace and quota, unless they differ from the cluster's", async () => {
+  const app = await newNamespace();
+  const quota = (pods: number) => manifest('v1', 'ResourceQuota', 'quota', { spec: { hard: { pods } } });
+  const binding = { roleRef: { kind: 'ClusterRole', name: 'edit' }, subjects: [{ kind: 'ServiceAccount', name: 'ci' }] };
+  await ok(app.deploy([manifest('rbac.authorization.k8s.io/v1', 'RoleBinding', 'ci', binding)], { app: 'access' }));
+  await app.request('POST', 'resourcequotas', quota(9));
+
+  const asCi = { ...shop, account: 'ci' };
+  const files = [manifest('v1', 'Namespace', app.namespace), quota(9), job('done'), web()];
+  assert.doesNotMatch(await ok(app.deploy(files, asCi)), /Not checked|Not recorded|Warning/);
+  assert.match(await app.deploy(files, asCi), /^ok\nNothing to change in namespace \S+$/);
+  assert.match(await app.deploy([quota(99), web()], asCi), /^threw.*nothing was changed.*resourcequotas "quota" is forbidden/s);
+
+  await ok(app.deploy(files.with(-1, web({ version: 'v2' })), asCi));
+  await ok(app.rollBack(undefined, asCi));
+  assert.equal(await app.image(), 'app:v1');
+});

@@ -3,6 +3,7 @@ import { ConfigError } from '@flotilla/base';
 import { applyTarget, type Target } from '@flotilla/cluster';
 import { kindOf, nameIn, withField } from '../objects.js';
 import { ignoreForbidden, type Session } from '../session.js';
+import { readIfAsWritten } from './administered.js';
 import { applyWanted } from './apply.js';
 import type { Wanted } from './step.js';
 import { typeDefinedBy } from './targets.js';
@@ -31,6 +32,9 @@ export async function dryRun(checks: Checks, target: Wanted, keepsReplicas = fal
     return result.after;
   } catch (error) {
     if (!(error instanceof StatusError)) throw error;
+
+    const unchanged = hasReason(error, 'Forbidden') ? await readIfAsWritten(session, target) : undefined;
+    if (unchanged !== undefined) return unchanged;
 
     const definition = targets.find(({ object }) => typeDefinedBy(object, target.object) !== undefined);
     if (definition !== undefined && !hasReason(error, 'Forbidden') && (await isChanging(session, definition))) {

@@ -24,13 +24,12 @@ export async function chooseBuild(facts: Facts, image: LocalImage): Promise<Choi
   if (!isInContainerdStore(inspection)) check([inspection.Architecture ?? 'unknown']);
   if (known !== undefined) checkNotReplaced(facts, engine, known.digest);
 
-  const unchecked = nodes === undefined ? [`whether ${reference} fits the nodes' CPUs, because you may not list nodes`] : [];
-  const unchanged = known && { pin: pinOf(known), unchecked };
+  const unchanged = known && { pin: pinOf(known) };
   // Nodes keep an image while a workload names it, but may have garbage-collected an unused one.
   if (unchanged !== undefined && !catalog?.unused.includes(known?.name ?? '')) return unchanged;
 
   if (nodes === undefined || catalog === undefined || !(await cluster.mayLoad()))
-    return unchanged ?? { ...(await withoutLoading(facts, image, 'only an administrator may load images')), unchecked };
+    return unchanged ?? withoutLoading(facts, image, 'only an administrator may load images');
   const { stores, skipped } = await cluster.stores(nodes);
   if (unchanged !== undefined && known !== undefined && (await cluster.hasBlobs(stores, known))) return unchanged;
   if (stores.length === 0) return withoutLoading(facts, image, `no node can load images (${skipped[0] ?? 'there are none'})`);

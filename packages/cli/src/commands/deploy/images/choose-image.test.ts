@@ -342,3 +342,9 @@ test('such a user cannot release a build that no registry can have, unless it ru
   await assert.rejects(release(situation), /only an administrator.*push it to a registry/);
   await assertReleases({ ...situation, running: { web: 'shop:1@sha256:new' } }, 'new', ['export from docker']);
 });
+
+test('a user who may not load images gets no doubts about an image from a registry', async () => {
+  const ci = { reference: remote, isAdministrator: false };
+  for (const situation of [{ local: built }, { engineFailure: 'docker: not running' }])
+    assert.deepEqual((await release({ ...ci, ...situation })).unchecked, []);
+});

@@ -75,7 +75,10 @@ function chooseWithoutBuild(facts: Facts): Choice {
   if (tagged !== undefined && isTagCurrent) return { pin: pinOf(tagged), lacksBuild };
 
   if (released === undefined) {
-    const mayBeLoaded = catalog === undefined && lacksBuild && !canBePushed(reference);
+    // A user who may not read the catalog cannot load a build either, so the registry's image is the only one.
+    if (catalog === undefined && canBePushed(reference)) return {};
+
+    const mayBeLoaded = catalog === undefined && lacksBuild;
     const doubt = `whether ${reference} is loaded into the cluster, because you may not read its list of images`;
     return { unchecked: mayBeLoaded ? [doubt] : [], lacksBuild };
   }
