@@ -12,10 +12,12 @@ import { isComposeProject } from './compose/recognize.js';
 import { applicationNameOf, gitCommitOf } from './describe-files.js';
 import { addImageFlags, type ImageFlags, imagePlanner } from './images/index.js';
 import { readInput } from './read-input.js';
+import { addSetFlags, type SetFlags, setWork } from './set-flags.js';
 
 type Flags = Omit<ManifestFlags, 'filename'> &
   ImageFlags &
-  ComposeFlags & {
+  ComposeFlags &
+  SetFlags & {
     readonly filename?: readonly string[];
     readonly secret?: readonly string[];
     readonly dryRun?: boolean;
@@ -62,10 +64,10 @@ export const deploy = defineCommand<Flags>({
           .conflicts([...ofFiles, 'restart', 'remove']),
       )
       .addOption(
-        new Option('--secrets <choice>', 'for a rollback, what happens to keys of Secrets that have changed').choices([
-          'keep',
-          'restore',
-        ]),
+        new Option(
+          '--secrets <choice>',
+          'keep or restore the keys of Secrets that a rollback would change, or that the files would after --set',
+        ).choices(['keep', 'restore']),
       )
       .addOption(
         new Option('--remove', 'instead of a release, remove the application that --app names').conflicts([
@@ -80,6 +82,7 @@ export const deploy = defineCommand<Flags>({
           .argParser(repeated)
           .conflicts([...ofFiles, 'app', 'keepFailed']),
       );
+    addSetFlags(command, [...ofFiles, 'app', 'imageFrom', 'rollback', 'secrets', 'remove', 'restart']);
   },
   async run(_, flags) {
     const timeoutMs = parseTimeout(flags.timeout);
@@ -109,8 +112,8 @@ export const deploy = defineCommand<Flags>({
 
 async function workOf(flags: Flags): Promise<(options: SessionOptions) => Promise<boolean>> {
   const { filename, app, rollback, restart: restarted, secrets, withData, keepFailed: keepsFailed } = flags;
-  if (secrets !== undefined && rollback === undefined)
-    throw new ConfigError('--secrets is for --rollback; to release a .env file, pass --secret NAME=FILE');
+  if (secrets !== undefined && rollback === undefined && filename === undefined)
+    throw new ConfigError('--secrets is for --rollback and -f; to release a .env file, pass --secret NAME=FILE');
   if (withData && !flags.remove) throw new ConfigError('--with-data is for --remove');
 
   if (rollback !== undefined)
@@ -119,6 +122,7 @@ async function workOf(flags: Flags): Promise<(options: SessionOptions) => Promis
     if (app === undefined) throw new ConfigError('name the application to remove with --app; "flotilla releases" lists them');
     return (options) => removeApplication({ ...options, app, withData });
   }
+  if (flags.set !== undefined || flags.unset !== undefined) return setWork(flags);
   if (restarted !== undefined) return (options) => restart(options, restarted.join(','));
   if (filename === undefined) throw new ConfigError('name the files, as in -f compose.yaml or -f DIRECTORY');
 
@@ -127,6 +131,7 @@ async function workOf(flags: Flags): Promise<(options: SessionOptions) => Promis
     hasNewWorkloads: flags.newWorkloads,
     createsNamespaces: flags.createNamespace,
     keepsFailed,
+    secrets,
   };
   if (isComposeProject(filename)) {
     const { projectRelease } = await import('./compose/index.js');

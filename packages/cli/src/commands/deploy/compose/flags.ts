@@ -27,7 +27,7 @@ function options(): readonly Option[] {
 }
 
 export function addComposeFlags(command: Command): void {
-  for (const option of options()) command.addOption(option.conflicts(['rollback', 'restart', 'remove']));
+  for (const option of options()) command.addOption(option.conflicts(['rollback', 'restart', 'remove', 'set', 'unset']));
 }
 
 /** @throws ConfigError */

@@ -322,9 +322,9 @@ test('a mixed cluster needs a selector or a taint, and only the fitting nodes ge
 
 const asEditor = { reference: remote, isAdministrator: false };
 
-test('a user who may not load images releases each pushed build by its digest, and is told what is unchecked', async () => {
+test('a user who may not load images releases each pushed build by its digest', async () => {
   const situation = { ...asEditor, local: published, running: { web: `${remote}@sha256:old` }, pulls: true };
-  assert.match((await assertReleases(situation, 'remote')).text, /may not list nodes/);
+  await assertReleases(situation, 'remote');
   await assert.rejects(release({ ...situation, releases: 'remote old' }), /older build/);
   await assert.rejects(release({ ...situation, pulls: false }), question);
 });
@@ -341,4 +341,10 @@ test('such a user cannot release a build that no registry can have, unless it ru
   const situation = { local: built, isAdministrator: false };
   await assert.rejects(release(situation), /only an administrator.*push it to a registry/);
   await assertReleases({ ...situation, running: { web: 'shop:1@sha256:new' } }, 'new', ['export from docker']);
+});
+
+test('a user who may not load images gets no doubts about an image from a registry', async () => {
+  const ci = { reference: remote, isAdministrator: false };
+  for (const situation of [{ local: built }, { engineFailure: 'docker: not running' }])
+    assert.deepEqual((await release({ ...ci, ...situation })).unchecked, []);
 });
