@@ -1,4 +1,5 @@
 import {
+  isConsolePod,
   type KubernetesObject,
   type Persisted,
   type ResourceNames,
@@ -117,7 +118,8 @@ export function analyseCluster(view: View, namespace?: string): readonly Finding
       .filter(({ type }) => namespace === undefined || type.namespaced)
       .flatMap(({ type }) =>
         (view.list(type, namespace) ?? []).flatMap((object) =>
-          judgingOwners.includes(controllerOf(object)?.kind ?? '')
+          // A console's problems are reported to the user who waits for it.
+          judgingOwners.includes(controllerOf(object)?.kind ?? '') || isConsolePod(object)
             ? stuckFinalizers(view, object)
             : analyseObject(view, type, object).findings,
         ),

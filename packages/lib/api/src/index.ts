@@ -57,6 +57,7 @@ export {
 } from './conventions/backup-protocol.js';
 export { confineUsersLabel, hasKubernetesTiming, timingSetting } from './conventions/cluster-settings.js';
 export { type ComposePod, composeNames } from './conventions/compose.js';
+export { consoleHeartbeat, consoleNames, cronJobLabel, isConsolePod, jobSpecOf } from './conventions/consoles.js';
 export {
   type DiskRoom,
   type DiskSpace,

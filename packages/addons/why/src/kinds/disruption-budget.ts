@@ -1,4 +1,5 @@
 import {
+  isConsolePod,
   labelSelectorText,
   matchesLabelSelector,
   type Persisted,
@@ -18,7 +19,7 @@ export function analyseDisruptionBudget(view: View, budget: Persisted<PodDisrupt
 
   const pods = view
     .list(resourceTypes.pods, metadata.namespace)
-    ?.filter((pod) => !podIsTerminal(pod) && matchesLabelSelector(spec?.selector, pod.metadata.labels));
+    ?.filter((pod) => !podIsTerminal(pod) && !isConsolePod(pod) && matchesLabelSelector(spec?.selector, pod.metadata.labels));
   if (pods === undefined || status?.observedGeneration === undefined || status.disruptionsAllowed > 0)
     return { summary, findings: [] };
 

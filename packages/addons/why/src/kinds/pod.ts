@@ -1,4 +1,4 @@
-import { isReady, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
+import { isConsolePod, isReady, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
 import { type Analysis, attributeTo, type Finding, finding, isProblem } from '../finding.js';
 import { nodeDown } from '../infrastructure/node.js';
 import { failingUnmount, missingVolumeData } from '../infrastructure/volume.js';
@@ -58,7 +58,8 @@ function problemsOf(view: View, pod: Persisted<Pod>): readonly Finding[] {
   const missing = isWaiting ? missingReferences(view, pod) : [];
   if (missing.length > 0) return missing;
 
-  if (isReady(pod)) return containerProblems(view, pod);
+  const isRunningConsole = isConsolePod(pod) && status?.phase === 'Running'; // never ready, by design
+  if (isReady(pod) || isRunningConsole) return containerProblems(view, pod);
   // After a reboot, the containers still show their exit at the shutdown, which is not what keeps them from starting.
   const setUp = notSetUp(view, pod);
   if (setUp.length > 0) return setUp;

@@ -1,4 +1,5 @@
 import {
+  isConsolePod,
   isReady,
   matchesLabelSelector,
   type Persisted,
@@ -57,7 +58,7 @@ export function podsOf(view: View, service: Persisted<Service>): readonly Persis
   const selector = { matchLabels: service.spec.selector ?? {} };
   return view
     .list(resourceTypes.pods, service.metadata.namespace)
-    ?.filter((pod) => !podIsTerminal(pod) && matchesLabelSelector(selector, pod.metadata.labels));
+    ?.filter((pod) => !podIsTerminal(pod) && !isConsolePod(pod) && matchesLabelSelector(selector, pod.metadata.labels));
 }
 
 function manualEndpoints(view: View, { metadata }: Persisted<Service>): number | undefined {

@@ -1,5 +1,12 @@
-import type { GroupVersionKind, KubernetesObject, LabelSelector, Persisted } from '@flotilla/api';
-import { hasReason, matchesLabelSelector } from '@flotilla/api';
+import {
+  type GroupVersionKind,
+  hasReason,
+  isConsolePod,
+  type KubernetesObject,
+  type LabelSelector,
+  matchesLabelSelector,
+  type Persisted,
+} from '@flotilla/api';
 import type { ResourceClient } from '@flotilla/client';
 import { controllerOf, controllerReference } from '@flotilla/controller-kit';
 import { unlessNotFound } from './not-found.js';
@@ -35,7 +42,7 @@ export function planClaims<T extends KubernetesObject>(
       if (controller.uid !== owner.metadata.uid) continue;
       if (selected) claims.owned.push(object);
       else if (!deleting) claims.release.push(object);
-    } else if (selected && !deleting && object.metadata.deletionTimestamp === undefined) {
+    } else if (selected && !deleting && object.metadata.deletionTimestamp === undefined && !isConsolePod(object)) {
       claims.adopt.push(object);
     }
   }

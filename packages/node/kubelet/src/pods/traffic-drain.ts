@@ -1,6 +1,7 @@
 import {
   hasKubernetesTiming,
   hasReason,
+  isConsolePod,
   isReady,
   matchesLabelSelector,
   type Pod,
@@ -143,6 +144,7 @@ function waitLimitMs(graceMs: number): number {
 export function canLeaveService({ metadata, spec }: Service, pod: Pod): boolean {
   const { selector = {}, type, publishNotReadyAddresses } = spec;
   if (metadata.namespace !== pod.metadata.namespace || type === 'ExternalName' || publishNotReadyAddresses === true) return false;
+  if (isConsolePod(pod)) return false;
   return Object.keys(selector).length > 0 && matchesLabelSelector({ matchLabels: selector }, pod.metadata.labels);
 }
 

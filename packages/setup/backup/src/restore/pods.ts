@@ -1,7 +1,11 @@
-import type { Pod } from '@flotilla/api';
+import { isConsolePod, type Pod } from '@flotilla/api';
 
-/** Whether a built-in controller or a kubelet replaces the pod. An operator might not. */
+/**
+ * Whether a built-in controller or a kubelet replaces the pod, so that a restore leaves it out. An operator might not. A console
+ * counts too: only its user may run its command again.
+ */
 export function isRecreated({ metadata }: Pod): boolean {
+  if (isConsolePod({ metadata })) return true;
   const owner = metadata.ownerReferences?.find(({ controller }) => controller === true);
   return ['v1', 'apps/v1', 'batch/v1'].includes(owner?.apiVersion ?? '');
 }

@@ -187,6 +187,14 @@ test("a namespace is restored without the gateways' Role and binding, which the 
   );
 });
 
+test("a restore does not run a console's command again", () => {
+  const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { labels: { 'flotilla.local/console': 'web' } } };
+  assert.deepEqual(
+    objectsToRestore([pod as never], () => {}),
+    [],
+  );
+});
+
 test('an import uses the reserve, and names a sufficient quota if even that is too small', async (t) => {
   const registry = emptyRegistry();
   const txn = t.mock.method(registry.store, 'txn', (_: TxnRequest) => Promise.reject(new StoreError('no-space', 'full')));

@@ -225,3 +225,13 @@ test('a Job that is dated in the future does not displace later ones from the hi
   const cronJob = { spec: { successfulJobsHistoryLimit: 1 } } as CronJob;
   assert.deepEqual(planCleanup(cronJob, jobs as never, Date.parse('2026-01-01')), [jobs[1]]);
 });
+
+test('a Job of "flotilla run" is listed as active, so that the concurrency policy counts it', async () => {
+  const { storage, status, reasons, stop } = await run({ suspend: true });
+  const ownerReferences = [controllerReference(storage.get(kinds.cronJobs, namespace, 'tick')!, kinds.cronJobs)];
+  const metadata = { name: 'now', namespace, ownerReferences, annotations: { 'flotilla.local/extra-run': 'true' } };
+  storage.create(kinds.jobs, namespace, { metadata, spec: { template } });
+  await eventually('it is active', () => assert.equal(status()?.active?.[0]?.name, 'now'));
+  assert.deepEqual(reasons(), []);
+  await stop();
+});

@@ -1,4 +1,4 @@
-import { type CronJob, type Job, type ObjectReference, type Persisted, resourceTypes } from '@flotilla/api';
+import { type CronJob, type Job, jobSpecOf, type ObjectReference, type Persisted, resourceTypes } from '@flotilla/api';
 import { controllerReference } from '@flotilla/controller-kit';
 import { jobFinishedCondition } from '../../shared/job-end.js';
 import type { ZoneOffset } from './next-time.js';
@@ -21,7 +21,7 @@ export function planCleanup({ spec }: CronJob, jobs: readonly Persisted<Job>[], 
 /** Builds the Job for a schedule time. Its deterministic name prevents duplicates. */
 export function jobAt(cronJob: Persisted<CronJob>, atMs: number, offsetAt: ZoneOffset): Job {
   const { namespace } = cronJob.metadata;
-  const { metadata, spec } = cronJob.spec.jobTemplate;
+  const { metadata } = cronJob.spec.jobTemplate;
   const offsetMs = cronJob.spec.timeZone === undefined ? 0 : offsetAt(atMs);
   return {
     apiVersion: 'batch/v1',
@@ -33,7 +33,7 @@ export function jobAt(cronJob: Persisted<CronJob>, atMs: number, offsetAt: ZoneO
       annotations: { ...metadata?.annotations, [scheduledAnnotation]: localTimeText(atMs, offsetMs) },
       ownerReferences: [controllerReference(cronJob, resourceTypes.cronJobs)],
     },
-    spec: spec ?? { template: {} },
+    spec: jobSpecOf(cronJob),
   };
 }
 

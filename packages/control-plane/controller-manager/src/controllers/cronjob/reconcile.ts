@@ -1,4 +1,4 @@
-import { type CronJob, type CronJobStatus, hasReason, type Job, type Persisted } from '@flotilla/api';
+import { type CronJob, type CronJobStatus, consoleNames, hasReason, type Job, type Persisted } from '@flotilla/api';
 import { type Clock, errorMessage } from '@flotilla/base';
 import type { Informer } from '@flotilla/client';
 import {
@@ -190,8 +190,8 @@ async function createJob(
 }
 
 /**
- * The new `status.active`: the listed Jobs that are still running. Records events for listed Jobs
- * that are missing or finished, and for running Jobs that are not listed.
+ * The new `status.active`: the listed Jobs that are still running, and those of `flotilla run`. Records events for listed Jobs
+ * that are missing or finished, and for other running Jobs that are not listed.
  */
 async function stillActive(
   cronJob: Persisted<CronJob>,
@@ -216,6 +216,10 @@ async function stillActive(
   }
   for (const job of owned) {
     if (jobFinishedCondition(job) !== undefined || active.some(({ uid }) => uid === job.metadata.uid)) continue;
+    if (job.metadata.annotations?.[consoleNames.extraRunAnnotation] !== undefined) {
+      active.push(referenceTo(job));
+      continue;
+    }
     const text = `Saw a job that the controller did not create or forgot: ${job.metadata.name}`;
     recorder.warning(cronJob, 'UnexpectedJob', text);
   }

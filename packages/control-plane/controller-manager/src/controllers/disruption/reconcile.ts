@@ -1,5 +1,6 @@
 import {
   hasReason,
+  isConsolePod,
   labelSelectorGoText,
   matchesLabelSelector,
   type Persisted,
@@ -27,7 +28,7 @@ export interface DisruptionDeps {
 
 /** Whether the budget selects the pod. An absent selector matches no pods; an empty one matches all in the namespace. */
 export function selects({ spec }: PodDisruptionBudget, pod: Pod): boolean {
-  return matchesLabelSelector(spec.selector, pod.metadata.labels ?? {});
+  return !isConsolePod(pod) && matchesLabelSelector(spec.selector, pod.metadata.labels ?? {});
 }
 
 /**

@@ -1,4 +1,12 @@
-import { type Endpoint, type EndpointPort, matchesLabelSelector, type Persisted, type Pod, type Service } from '@flotilla/api';
+import {
+  type Endpoint,
+  type EndpointPort,
+  isConsolePod,
+  matchesLabelSelector,
+  type Persisted,
+  type Pod,
+  type Service,
+} from '@flotilla/api';
 import { parseIp } from '@flotilla/base';
 import { podIsReady, podIsTerminal } from '@flotilla/controller-kit';
 import { topologyOf } from './topology.js';
@@ -19,6 +27,7 @@ export function isManaged(service: Service): boolean {
 }
 
 export function selects(service: Service, pod: Pod): boolean {
+  if (isConsolePod(pod)) return false;
   return isManaged(service) && matchesLabelSelector({ matchLabels: service.spec?.selector ?? {} }, pod.metadata.labels);
 }
 

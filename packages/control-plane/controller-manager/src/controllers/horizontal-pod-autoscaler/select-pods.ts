@@ -1,4 +1,4 @@
-import { matchesRequirements, type Persisted, type Pod, parseLabelSelector, type Requirement } from '@flotilla/api';
+import { isConsolePod, matchesRequirements, type Persisted, type Pod, parseLabelSelector, type Requirement } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { namespaceIndex } from '@flotilla/client';
 import { onePerReplica } from '../../shared/pods/replicas.js';
@@ -26,7 +26,10 @@ export function selectPods({ key, namespace, deps }: Sync, selector: string, mem
     const message = `the HPA target's scale has an invalid selector: ${errorMessage(error)}`;
     return { condition: { reason: 'InvalidSelector', message } };
   }
-  const pods = deps.pods.byIndex(namespaceIndex, namespace).filter(selectedBy(memory.selector));
+  const pods = deps.pods
+    .byIndex(namespaceIndex, namespace)
+    .filter(selectedBy(memory.selector))
+    .filter((pod) => !isConsolePod(pod));
   const rivals: string[] = [];
   for (const [otherKey, other] of deps.memories) {
     if (otherKey === key || !otherKey.startsWith(`${namespace}/`)) continue;

@@ -4,6 +4,7 @@ import type { ResourceClient } from '@flotilla/client';
 import { disruptionTarget, podIsTerminal, tryEach } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { countFailure } from '../../shared/metrics.js';
+import { AbandonedConsoles } from './abandoned-consoles.js';
 import { planPodGc } from './plan.js';
 
 /** The interval between pod garbage collections, as in Kubernetes. Finding the pods to delete only scans the cache. */
@@ -13,7 +14,7 @@ const quarantineMs = 40_000;
 /** Concurrent deletions, so that a slow admission webhook does not hold up a node's failover. */
 const workers = 8;
 
-/** Periodically deletes surplus terminated pods, and pods that no kubelet will terminate. */
+/** Periodically deletes surplus terminated pods, abandoned consoles, and pods that no kubelet will terminate. */
 export const podGcController: Controller = {
   name: 'pod-garbage-collector-controller',
   alias: 'podgc',
@@ -22,6 +23,7 @@ export const podGcController: Controller = {
     const nodes = informers.informer(resourceTypes.nodes);
     const clients = { pods: client.resource(resourceTypes.pods), nodes: client.resource(resourceTypes.nodes) };
     const missingSince = new Map<string, number>();
+    const consoles = new AbandonedConsoles();
     const labelNames = ['namespace', 'reason'];
     const attempts = metrics.counter('pod_gc_collector_force_delete_pods_total', 'Attempts to force-delete a pod.', labelNames);
     const errors = metrics.counter(
@@ -54,6 +56,7 @@ export const podGcController: Controller = {
       const steps = [
         () => removeAll(plan.abandoned, signal, (pod) => removeFor(pod.spec.nodeName ? 'out-of-service' : 'unscheduled', pod)),
         () => tryEach(missing, signal, removeOrphans),
+        () => removeAll(consoles.among(pods.list(), clock.monotonicMs()), signal, (pod) => stop(pod, clients.pods, signal)),
         () => removeAll(plan.terminated, signal, (pod) => removeFor('terminated', pod)),
       ];
       await tryEach(steps, signal, (step) => step());
@@ -91,6 +94,16 @@ async function removeAll(
   const running = Array.from({ length: workers }, () => tryEach(remaining, signal, removeOne));
   await Promise.allSettled(running);
   await Promise.all(running);
+}
+
+/** Deletes a console gracefully, unless a heartbeat has arrived that the cache lacks. */
+async function stop({ metadata }: Persisted<Pod>, pods: ResourceClient<Pod>, signal: AbortSignal): Promise<void> {
+  const { name, namespace, uid, resourceVersion } = metadata;
+  try {
+    await pods.delete(name, { namespace, preconditions: { uid, resourceVersion }, signal });
+  } catch (error) {
+    if (!hasReason(error, 'NotFound', 'Conflict')) throw error;
+  }
 }
 
 /** Force-deletes a pod, because no kubelet will terminate it gracefully. */

@@ -1,4 +1,10 @@
-import { isSubstitute, labelSelectorRequirements, matchesRequirements, type PodDisruptionBudget } from '@flotilla/api';
+import {
+  isConsolePod,
+  isSubstitute,
+  labelSelectorRequirements,
+  matchesRequirements,
+  type PodDisruptionBudget,
+} from '@flotilla/api';
 import type { NodeInfo } from '../../cache/node-info.js';
 import type { PodInfo } from '../../cache/pod-info.js';
 import { type Snapshot, withNode } from '../../cache/snapshot.js';
@@ -66,7 +72,7 @@ function beyondAllowance({ metadata, spec, status }: PodDisruptionBudget, claims
   if (requirements.length === 0) return [];
   const alreadyCounted = status?.disruptedPods ?? {};
   return inNamespace
-    .filter(({ info: { pod } }) => matchesRequirements(requirements, pod.metadata.labels ?? {}))
+    .filter(({ info: { pod } }) => matchesRequirements(requirements, pod.metadata.labels ?? {}) && !isConsolePod(pod))
     .filter(({ info: { pod } }) => !Object.hasOwn(alreadyCounted, pod.metadata.name))
     .slice(Math.max(0, status?.disruptionsAllowed ?? 0));
 }

@@ -1,3 +1,4 @@
+import { isConsolePod } from '@flotilla/api';
 import type { AffinityTerm } from '../../cache/affinity-term.js';
 import type { ClusterCounts } from '../../cache/cached-counts.js';
 import type { NodeInfo } from '../../cache/node-info.js';
@@ -31,17 +32,18 @@ export function beginFilterCounts(pod: PodInfo, matches: TermMatcher): ClusterCo
     existingAntiAffinity: new TopologyCounts(),
   };
   const { requiredAffinity, requiredAntiAffinity } = pod;
+  const repels: TermMatcher = (term, other) => matches(term, other) && !isConsolePod(other.pod);
   const selective = requiredAffinity.length + requiredAntiAffinity.length > 0;
   const sharesOf = (node: NodeInfo) => {
     if (!selective && !node.hasRequiredAntiAffinityPods) return none;
     const shares: DomainContribution[] = [];
     for (const other of node.pods()) {
       for (const term of other.requiredAntiAffinity)
-        if (matches(term, pod)) share(shares, counts.existingAntiAffinity, term, node, 1);
+        if (repels(term, pod)) share(shares, counts.existingAntiAffinity, term, node, 1);
       if (requiredAffinity.length > 0 && requiredAffinity.every((term) => matches(term, other))) {
         for (const term of requiredAffinity) share(shares, counts.affinity, term, node, 1);
       }
-      for (const term of requiredAntiAffinity) if (matches(term, other)) share(shares, counts.antiAffinity, term, node, 1);
+      for (const term of requiredAntiAffinity) if (repels(term, other)) share(shares, counts.antiAffinity, term, node, 1);
     }
     return shares;
   };

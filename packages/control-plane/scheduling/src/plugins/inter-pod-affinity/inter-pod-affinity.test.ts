@@ -66,6 +66,16 @@ const filters: Record<string, { pod: PodShape; on: Placement; expected: Record<s
     on: [[nodes.a1, [app('lonely', far(term('db', host)))]], [nodes.a2]],
     expected: { a1: existingReason, a2: 'ok' },
   },
+  'anti-affinity ignores a console that is running': {
+    pod: far(term('db', host)),
+    on: [[nodes.a1, [app('db', { labels: { app: 'db', 'flotilla.local/console': 'c' } })]]],
+    expected: { a1: 'ok' },
+  },
+  'the anti-affinity of existing pods ignores a new console': {
+    pod: { labels: { app: 'db', 'flotilla.local/console': 'c' } },
+    on: [[nodes.a1, [app('db', far(term('db', host)))]]],
+    expected: { a1: 'ok' },
+  },
   'anti-affinity ignores pods in other namespaces by default': {
     pod: far(term('db', zone)),
     on: [[nodes.a1, [app('db', { namespace: 'other' })]]],

@@ -1,4 +1,4 @@
-import { jsonText, matchesRequirements, type Pod } from '@flotilla/api';
+import { isConsolePod, jsonText, matchesRequirements, type Pod } from '@flotilla/api';
 import { hardEffects, matchesRequiredNodes, untoleratedTaint } from '@flotilla/controller-kit';
 import { CachedCounts } from '../../cache/cached-counts.js';
 import type { NodeInfo } from '../../cache/node-info.js';
@@ -47,7 +47,7 @@ function contributionsOf(info: NodeInfo, rules: readonly CountedRule[], incoming
     let amount = 0;
     for (const { pod } of neighbors) {
       if (pod.metadata.namespace !== incoming.metadata.namespace || pod.metadata.deletionTimestamp !== undefined) continue;
-      if (matchesRequirements(selector, pod.metadata.labels ?? {})) amount++;
+      if (matchesRequirements(selector, pod.metadata.labels ?? {}) && !isConsolePod(pod)) amount++;
     }
     contributions.push({ to: siblings, topologyKey, domain, amount });
   }
