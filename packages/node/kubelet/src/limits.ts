@@ -89,7 +89,7 @@ export const probeAttemptsMax = 3;
 export const terminationMessageBytesMax = 4_096;
 export const terminationLogTail = { lines: 80, bytesMax: 2_048 } as const;
 /** The default age and size limits for the logs of deleted containers. Flotilla-specific. */
-export const defaultArchivedLogLimits = { ageMaxMs: 24 * 3_600_000, bytesMax: 256 * 1024 * 1024 } as const;
+export const defaultArchivedLogLimits = { ageMaxMs: 7 * 24 * 3_600_000, bytesMax: 256 * 1024 * 1024 } as const;
 /** How often retention limits are applied to archived logs, which may exceed them in between. Flotilla-specific. */
 export const archivedLogsTrimMs = 60_000;
 /** The most archived log files. Even a tiny one takes up to four disk blocks, and time at each check. A pod a minute fits for a day. */

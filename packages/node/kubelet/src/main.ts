@@ -105,7 +105,7 @@ export const daemon = defineDaemon<KubeletFlags>({
       '--default-reserved-memory <quantity>',
       'kubeReserved memory if the configuration reserves none; at most a third of the memory',
     );
-    durationFlag(command, 'ended-logs-max-age', 'how long to keep the logs of deleted containers', '24h');
+    durationFlag(command, 'ended-logs-max-age', 'how long to keep the logs of deleted containers', '168h');
     integerFlag(command, 'ended-logs-max-mib', 'maximum size in MiB of the logs of deleted containers; 0 keeps none', 256, {
       min: 0,
     });
