@@ -256,6 +256,11 @@ export interface ContainerConfig {
   readonly stdin: boolean;
   /** Closes stdin when the first attached client detaches. */
   readonly stdinOnce: boolean;
+  /**
+   * The output is for one attach client. It waits for that client, even after the exit, and stays out of the log. A CRI runtime
+   * cannot do this.
+   */
+  readonly isConsole?: boolean;
   readonly tty: boolean;
   /** Absolute path of the log file, in CRI's format. */
   readonly logPath: string;

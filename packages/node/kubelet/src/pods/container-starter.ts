@@ -1,4 +1,4 @@
-import type { Container, EphemeralContainer, Pod } from '@flotilla/api';
+import { type Container, consoleNames, type EphemeralContainer, isConsolePod, type Pod } from '@flotilla/api';
 import { defined, errorMessage } from '@flotilla/base';
 import {
   type ContainerConfig,
@@ -193,6 +193,7 @@ export class ContainerStarter {
       envs,
       stdin: container.stdin ?? false,
       stdinOnce: container.stdinOnce ?? false,
+      ...(isConsolePod(pod) && pod.metadata.labels?.[consoleNames.label] === container.name && { isConsole: true }),
       tty: container.tty ?? false,
       mounts: [...(fromPlugins?.mounts ?? []), ...(await mounts(pod, container, { ...place, env: envs }))],
       devices: fromPlugins?.devices,

@@ -1,4 +1,4 @@
-import type { Pod } from '@flotilla/api';
+import { isConsolePod, type Pod } from '@flotilla/api';
 import type { ContainerRuntime, ContainerStatus, PodSandbox } from '@flotilla/runtimes';
 import { latestOf } from '../pod-model/pod-state.js';
 import { runtimePodOf } from '../pods/pod-workers.js';
@@ -25,10 +25,25 @@ function findPod({ pods }: PodDeps, namespace: string, name: string): Pod {
 }
 
 /** @throws HttpError 404 if the pod does not exist, 500 if the container is not running */
-export async function findRunning(deps: PodDeps, { namespace, pod: name, container }: ContainerPath): Promise<ContainerStatus> {
+export function findRunning(deps: PodDeps, path: ContainerPath): Promise<ContainerStatus> {
+  return findContainer(deps, path, ['CONTAINER_RUNNING']);
+}
+
+/** Like `findRunning`, but a console may have ended: its output waits for the client. */
+export function findAttachable(deps: PodDeps, path: ContainerPath): Promise<ContainerStatus> {
+  const isConsole = isConsolePod(findPod(deps, path.namespace, path.pod));
+  return isConsole ? findContainer(deps, path, ['CONTAINER_RUNNING', 'CONTAINER_EXITED']) : findRunning(deps, path);
+}
+
+async function findContainer(
+  deps: PodDeps,
+  { namespace, pod: name, container }: ContainerPath,
+  states: readonly ContainerStatus['state'][],
+): Promise<ContainerStatus> {
   const pod = findPod(deps, namespace, name);
   const status = latestOf(await runtimePodOf(deps.runtime, pod.metadata.uid ?? ''), container);
-  if (status?.state !== 'CONTAINER_RUNNING') throw new HttpError(500, `container not found (${JSON.stringify(container)})`);
+  if (status === undefined || !states.includes(status.state))
+    throw new HttpError(500, `container not found (${JSON.stringify(container)})`);
   return status;
 }
 

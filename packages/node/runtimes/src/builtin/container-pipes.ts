@@ -93,13 +93,13 @@ export class ContainerPipes {
     this.#end(exit).catch((error: unknown) => this.#report(error));
   }
 
-  #begin({ logPath, logBytesMax, logFilesMax, stdin, stdinOnce }: ContainerRecord): void {
+  #begin({ logPath, logBytesMax, logFilesMax, stdin, stdinOnce, isConsole }: ContainerRecord): void {
     for (const spare of openAll(Array(freeDescriptorsMin).fill('/dev/null'))) closeSync(spare);
     const pipes = openAll([join(this.#dir, 'out'), join(this.#dir, 'err')]);
     this.#open = true;
 
     const log = new LogWriter(logPath, { bytesMax: logBytesMax, filesMax: logFilesMax });
-    const attached = new AttachServer(this.#dir, { stdinOnce });
+    const attached = new AttachServer(this.#dir, { stdinOnce, isConsole });
     this.#log = log;
     this.#attached = attached;
     attached.target = {
@@ -112,7 +112,7 @@ export class ContainerPipes {
     const outputs = pipes.map((fd, index) => {
       const name = index === 0 ? 'stdout' : 'stderr';
       const stream = log.stream(name);
-      const paced = pacer.through(stream.push);
+      const paced = pacer.through(isConsole ? () => 0 : stream.push);
       const source = pipeStream(fd, 'read').once('close', () => paced.end());
       source.pipe(paced, { end: false });
       this.#stopReading.push(() => {

@@ -125,3 +125,22 @@ for (const isStalled of [false, true]) {
     await closed;
   });
 }
+
+test("a console's output waits for its client: beyond the early buffer, and after the exit", async (context) => {
+  const dir = mkdtempSync(join(tmpdir(), 'flotilla-attach-'));
+  context.after(() => rmSync(dir, { recursive: true }));
+  const server = new AttachServer(dir, { stdinOnce: true, isConsole: true });
+  await server.ready();
+  server.target = { write: () => assert.fail('the input is closed'), endInput: () => {}, resize: () => {} };
+  const source = new Readable({ read() {} }).resume();
+  server.output('stdout', Buffer.alloc(100_000, 'a'), source);
+  assert.equal(source.isPaused(), true);
+
+  server.exited();
+  server.output('stdout', Buffer.from('end'), source);
+  const closed = server.close();
+  const { stdin, stdout } = await attachToContainer(containerIn(dir), all);
+  stdin?.end('late');
+  assert.ok((await read(stdout as never)) === `${'a'.repeat(100_000)}end`);
+  await closed;
+});

@@ -15,6 +15,10 @@ const stallMsByDefault = 30_000;
  */
 const earlyBytesMax = 64 * 1024;
 const earlyMsMax = 10_000;
+/** A console's output is in no log, so its client is never dropped, as when the user reads in a pager. This is a timer's maximum. */
+const consoleStallMs = 2 ** 31 - 1;
+/** How long the output of a console that has ended waits for its client. */
+const consoleClientMsMax = 60_000;
 
 /** The operations that attach clients can perform on the container's process. */
 export interface AttachTarget {
@@ -39,6 +43,8 @@ interface Client {
 
 interface AttachServerOptions {
   readonly stdinOnce: boolean;
+  /** See `ContainerConfig`. */
+  readonly isConsole?: boolean | undefined;
   readonly stallMs?: number;
 }
 
@@ -47,6 +53,8 @@ interface AttachServerOptions {
  */
 export class AttachServer {
   readonly #stdinOnce: boolean;
+  readonly #isConsole: boolean;
+  readonly #firstClient = Promise.withResolvers<void>();
   readonly #stallMs: number;
   readonly #paused = new Set<Readable>();
   #isExited = false;
@@ -56,11 +64,12 @@ export class AttachServer {
   #early: { readonly stream: 'stdout' | 'stderr'; readonly data: Buffer }[] | undefined;
   #earlyBytes = 0;
 
-  constructor(dir: string, { stdinOnce, stallMs = stallMsByDefault }: AttachServerOptions) {
-    this.#stallMs = stallMs;
+  constructor(dir: string, { stdinOnce, isConsole = false, stallMs = stallMsByDefault }: AttachServerOptions) {
+    this.#stallMs = isConsole ? consoleStallMs : stallMs;
+    this.#isConsole = isConsole;
     this.#stdinOnce = stdinOnce;
-    if (stdinOnce) this.#early = [];
-    setTimeout(() => this.#forgetEarly(), earlyMsMax).unref();
+    if (stdinOnce || isConsole) this.#early = [];
+    if (!isConsole) setTimeout(() => this.#forgetEarly(), earlyMsMax).unref();
     // The container still runs if listening fails, as on a file system without socket support.
     this.#listening = listenInDirectory(dir, (socket) => void this.#serve(socket)).catch((error: unknown) => {
       reportProblem(`attach is unavailable for ${dir}`, error);
@@ -79,26 +88,37 @@ export class AttachServer {
 
   /** @param source the stream that `data` came from; paused until slow clients have caught up */
   output(stream: 'stdout' | 'stderr', data: Buffer, source?: Readable): void {
+    this.#early?.push({ stream, data });
     this.#earlyBytes += data.length;
-    if (this.#earlyBytes > earlyBytesMax) this.#forgetEarly();
-    else this.#early?.push({ stream, data });
+    if (this.#early !== undefined && this.#earlyBytes > earlyBytesMax) {
+      if (this.#isConsole) this.#pause(source);
+      else this.#forgetEarly();
+    }
+
     for (const client of this.#clients) {
       if (!client[stream] || !client.socket.writable) continue;
       client.socket.write(encodeAttachFrame(attachKinds[stream], data));
       if (client.socket.writableLength <= unreadBytesMax) continue;
       client.stall ??= setTimeout(() => this.#drop(client), this.#stallMs);
-      if (source !== undefined && !this.#isExited) this.#paused.add(source.pause());
+      this.#pause(source);
     }
   }
 
   /** After the container exits, its remaining output is queued without backpressure; the pipe buffers limit its size. */
   exited(): void {
     this.#isExited = true;
+    if (this.#isConsole) this.#target = undefined; // a late client's input would fail, and end its connection
     this.#resume();
   }
 
   /** Ends every client's output. Resolves when all have read it and disconnected. */
   async close(): Promise<void> {
+    if (this.#isConsole) {
+      const timer = setTimeout(this.#firstClient.resolve, consoleClientMsMax);
+      await this.#firstClient.promise;
+      clearTimeout(timer);
+    }
+
     (await this.#listening)?.close();
     const open = [...this.#clients].filter(({ socket }) => !socket.destroyed);
     for (const client of open) this.#finish(client);
@@ -130,6 +150,8 @@ export class AttachServer {
         for (const early of this.#early ?? [])
           if (client[early.stream]) client.socket.write(encodeAttachFrame(attachKinds[early.stream], early.data));
         this.#forgetEarly();
+        this.#unblock(client);
+        this.#firstClient.resolve();
         return;
       case attachKinds.stdin:
         await this.#target?.write?.(data);
@@ -160,6 +182,10 @@ export class AttachServer {
     clearTimeout(client.stall);
     client.stall = undefined;
     if ([...this.#clients].every(({ stall }) => stall === undefined)) this.#resume();
+  }
+
+  #pause(source: Readable | undefined): void {
+    if (source !== undefined && !this.#isExited) this.#paused.add(source.pause());
   }
 
   #resume(): void {

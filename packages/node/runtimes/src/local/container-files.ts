@@ -29,6 +29,7 @@ export interface ContainerRecord {
   readonly user?: ProcessUser;
   readonly stdin: boolean;
   readonly stdinOnce: boolean;
+  readonly isConsole?: boolean;
   readonly tty: boolean;
   /** True if the command relays to a terminal of its own, so the shim's terminal must not echo input or translate output. */
   readonly rawTerminal?: boolean;

@@ -203,7 +203,8 @@ export abstract class LocalRuntime implements ContainerRuntime {
   }
 
   async attach(containerId: string, streams: Omit<StreamOptions, 'tty'>): Promise<AttachedProcess> {
-    return attachToContainer(this.#requireRunning(containerId), streams);
+    const container = this.#require(containerId);
+    return attachToContainer(container.record.isConsole ? container : this.#requireRunning(containerId), streams);
   }
 
   async portForward(sandboxId: string, port: number): Promise<Duplex> {
@@ -274,6 +275,7 @@ export function commonRecord(
     specHash,
     stdin,
     stdinOnce,
+    ...(config.isConsole && { isConsole: true }),
     tty,
     logPath,
     logBytesMax,

@@ -29,12 +29,12 @@ const drainMsMax = 1_000;
 const fullDiskRetryMs = 500;
 
 async function run(dir: string, record: ContainerRecord): Promise<void> {
-  const { stdinOnce, logPath, logBytesMax, logFilesMax } = record;
+  const { stdinOnce, isConsole, logPath, logBytesMax, logFilesMax } = record;
   if (!isDirectory(record.cwd))
     return finish(dir, startError(`chdir to cwd ("${record.cwd}") failed: no such file or directory`));
 
   const log = new LogWriter(logPath, { bytesMax: logBytesMax, filesMax: logFilesMax });
-  const attached = new AttachServer(dir, { stdinOnce });
+  const attached = new AttachServer(dir, { stdinOnce, isConsole });
   await attached.ready();
 
   let main: MainProcess;
@@ -46,7 +46,9 @@ async function run(dir: string, record: ContainerRecord): Promise<void> {
 
   attached.target = main;
   const startedAtMs = Date.now();
-  const outputs = (['stdout', 'stderr'] as const).map((name) => copyOutput(name, main[name], log, attached));
+  const outputs = (['stdout', 'stderr'] as const).map((name) =>
+    copyOutput(name, main[name], isConsole ? undefined : log, attached),
+  );
   for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) process.on(signal, () => signalQuietly(main.pid, signal));
   report(dir, main.pid, startedAtMs);
 
@@ -71,18 +73,18 @@ async function run(dir: string, record: ContainerRecord): Promise<void> {
 function copyOutput(
   name: 'stdout' | 'stderr',
   from: Readable | undefined,
-  log: LogWriter,
+  log: LogWriter | undefined,
   attached: AttachServer,
 ): Promise<void> {
   if (from === undefined) return Promise.resolve();
-  const stream = log.stream(name);
+  const stream = log?.stream(name);
   from.on('data', (data: Buffer) => {
-    stream.push(data);
+    stream?.push(data);
     attached.output(name, data, from);
   });
   return new Promise((resolve) => {
     from.once('close', () => {
-      stream.end();
+      stream?.end();
       resolve();
     });
   });

@@ -3,7 +3,7 @@ import { requestUrl } from '@flotilla/process';
 import type { AttachedProcess, StreamOptions } from '@flotilla/runtimes';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import { runCommandTimeoutMs } from '../../limits.js';
-import { type ContainerPath, findRunning, findSandbox, type PodDeps } from '../find-container.js';
+import { type ContainerPath, findAttachable, findRunning, findSandbox, type PodDeps } from '../find-container.js';
 import { HttpError } from '../http-error.js';
 import { runSession } from './command-session.js';
 import { forwardPorts } from './port-forward.js';
@@ -49,7 +49,7 @@ async function exec(deps: PodDeps, path: ContainerPath, query: URLSearchParams, 
 
 async function attach(deps: PodDeps, path: ContainerPath, query: URLSearchParams, upgrade: UpgradeRequest): Promise<void> {
   const streams = streamOptions(query);
-  const { id } = await findRunning(deps, path);
+  const { id } = await findAttachable(deps, path);
   await session(upgrade, streams, 'error attaching to container', () => deps.runtime.attach(id, streams));
 }
 
