@@ -18,6 +18,8 @@ export const helpGroups: Readonly<Record<string, Readonly<Record<string, string>
     releases: "List an application's releases",
     apply: 'Create or update the objects of a manifest',
     delete: 'Delete objects',
+    run: 'Run a command in a new pod of a workload, or a CronJob now',
+    exec: 'Run a command in a running pod',
     image: 'Load, list and remove container images',
   },
   'Find problems': {

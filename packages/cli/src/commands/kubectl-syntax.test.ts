@@ -9,6 +9,7 @@ const cases = [
   ['-l=app=web -lapp=web --selector=a=b', '-l app=web -lapp=web --selector=a=b'],
   ['--all=true --wait=false', '--all --no-wait'],
   ['-A=true', '-A'],
+  ['-A=true -- ls -l=x', '-A -- ls -l=x'],
   ['pods --all=false --wait=true', 'pods'],
   // These are left for commander to take as a value or to reject.
   ['-l -A=true', '-l -A=true'],

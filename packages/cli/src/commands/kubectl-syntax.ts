@@ -8,7 +8,9 @@ export function fromKubectlSyntax(command: Command, args: readonly string[]): st
   const optionOf = (flag: string | undefined) => flag && command.options.find(({ short, long }) => [short, long].includes(flag));
   const takesValue = (flag: string | undefined) => command.options.some((option) => option.required && option === optionOf(flag));
 
+  const end = args.includes('--') ? args.indexOf('--') : args.length;
   return args.flatMap((arg, index) => {
+    if (index >= end) return [arg];
     const [, flag, value = ''] = /^(-\w|--[\w-]+)=(.*)$/s.exec(arg) ?? [];
     if (flag === undefined || takesValue(args[index - 1])) return [arg];
     if (takesValue(flag)) return flag.startsWith('--') ? [arg] : [flag, value];

@@ -40,7 +40,8 @@ function mistakes(command: Command, words: readonly string[]): string[] {
   if (command.commands.length > 0 && /^[a-z]/.test(first)) return [`no command "${first}"`];
   const options = [...command.options, ...(command.parent?.options ?? [])];
   const known = ['--help', ...options.flatMap(({ short, long }) => [short, long])];
-  const flags = words.flatMap((word) => /^--?[a-z][\w-]*/i.exec(word) ?? []);
+  const own = words.includes('--') ? words.slice(0, words.indexOf('--')) : words;
+  const flags = own.flatMap((word) => /^--?[a-z][\w-]*/i.exec(word) ?? []);
   return flags.filter((flag) => !known.includes(flag)).map((flag) => `no flag ${flag}`);
 }
 

@@ -68,6 +68,8 @@ export const commandClasses: Readonly<Record<string, CommandClass>> = {
   deploy: converges('own lock'),
   apply: converges('requests'),
   delete: converges('requests'),
+  run: acts('requests'),
+  exec: acts('requests'),
   'image list': reads,
   'image load': acts('own lock'),
   'image pull': converges('own lock'),

@@ -36,7 +36,7 @@ export async function runCommand(argv: readonly string[]): Promise<never> {
   const command = program.commands.find((one) => one.name() === first);
   try {
     const args =
-      command !== undefined && [...kubectlCommands, 'deploy', 'releases', 'why'].includes(first)
+      command !== undefined && [...kubectlCommands, 'deploy', 'releases', 'why', 'run', 'exec'].includes(first)
         ? fromKubectlSyntax(command, rest)
         : rest;
     await program.parseAsync(argv.length === 0 ? [] : [first, ...args], { from: 'user' });

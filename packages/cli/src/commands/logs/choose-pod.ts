@@ -1,4 +1,14 @@
-import { type KubernetesObject, type LabelSelector, labelSelectorText, type Pod, resourceTypes } from '@flotilla/api';
+import {
+  cronJobLabel,
+  isConsolePod,
+  type Job,
+  type KubernetesObject,
+  type LabelSelector,
+  labelSelectorText,
+  type Persisted,
+  type Pod,
+  resourceTypes,
+} from '@flotilla/api';
 import { compareText } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { ConfigError } from '@flotilla/process';
@@ -11,30 +21,49 @@ interface Selecting extends KubernetesObject {
   readonly spec?: { readonly selector?: LabelSelector & Record<string, string> };
 }
 
-/** Resolves `POD`, `pod/POD`, or a workload such as `deploy/web` to its selector. */
-export async function resolveSubject(
-  client: ApiClient,
-  namespace: string,
-  subject: string,
-): Promise<{ readonly pod?: string; readonly selector?: string }> {
+export interface Subject {
+  readonly pod?: string;
+  /** No pod matches two of them. Only a CronJob has several. */
+  readonly selectors: readonly string[];
+  readonly workload?: Persisted;
+}
+
+/** Resolves `POD`, `pod/POD`, or a workload such as `deploy/web` to its selectors. */
+export async function resolveSubject(client: ApiClient, namespace: string, subject: string): Promise<Subject> {
   const [, kind, name] = /^(?:([^/]+)\/)?([^/]+)$/.exec(subject) ?? [];
   if (name === undefined) throw new ConfigError(`"${subject}" is neither a pod's name nor KIND/NAME`);
-  if (kind === undefined) return { pod: name };
+  if (kind === undefined) return { pod: name, selectors: [''] };
 
   const { findResource } = await import('../../find-resource.js');
   const type = await findResource(client, kind);
-  if (type.kind === 'Pod') return { pod: name };
+  if (type.kind === 'Pod') return { pod: name, selectors: [''] };
 
-  const { spec } = await client.resource<Selecting>(type).get(name, { namespace });
-  const given = spec?.selector ?? {};
+  const workload = await client.resource<Selecting>(type).get(name, { namespace });
+  if (type.kind === 'CronJob') return { workload, selectors: await cronJobSelectors(client, workload) };
+
+  const given = workload.spec?.selector ?? {};
   const selector = labelSelectorText(kindsWithLabelMap.includes(type.kind) ? { matchLabels: given } : given);
   if (selector === '') throw new ConfigError(`${subject} selects no pods; name a pod or a workload, or pass --selector`);
-  return { selector };
+  return { workload, selectors: [selector] };
+}
+
+/** The pods of a Job that kubectl or another cluster's controller has created lack the CronJob's label. */
+async function cronJobSelectors(client: ApiClient, cronJob: Persisted): Promise<readonly string[]> {
+  const jobs = await jobsOf(client, cronJob);
+  const unlabeled = jobs.filter(({ spec }) => spec.template.metadata?.labels?.[cronJobLabel] === undefined);
+  const names = unlabeled.map(({ metadata }) => metadata.name).join(',');
+  return [`${cronJobLabel}=${cronJob.metadata.name}`, ...(names === '' ? [] : [`job-name in (${names})`])];
+}
+
+export async function jobsOf(client: ApiClient, { metadata: { namespace, uid } }: Persisted): Promise<readonly Persisted<Job>[]> {
+  const { items } = await client.resource(resourceTypes.jobs).list({ namespace });
+  return items.filter(({ metadata }) => metadata.ownerReferences?.some((owner) => owner.uid === uid));
 }
 
 /** Chooses the pod that is most likely to have a log: started, then ready, then restarted most often, then the oldest. */
 export async function choosePod(client: ApiClient, namespace: string, selector: string): Promise<string> {
-  const { items } = await client.resource(resourceTypes.pods).list({ namespace, labelSelector: selector });
+  const listed = await client.resource(resourceTypes.pods).list({ namespace, labelSelector: selector });
+  const items = listed.items.filter((pod) => !isConsolePod(pod));
   const [best] = [...items].sort(
     (a, b) =>
       progressOf(b) - progressOf(a) ||
@@ -59,7 +88,7 @@ function restartsOf({ status }: Pod): number {
 }
 
 /** Chooses the container that the pod's annotation names, or else its first. */
-export function chooseContainer({ metadata, spec }: Pod): string | undefined {
+export function chooseContainer({ metadata, spec }: Pick<Pod, 'metadata' | 'spec'>): string | undefined {
   const all = [...spec.containers, ...(spec.initContainers ?? [])];
   const annotated = all.find(({ name }) => name === metadata.annotations?.[defaultContainerAnnotation]);
   if (annotated !== undefined) return annotated.name;

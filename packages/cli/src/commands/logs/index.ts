@@ -1,11 +1,13 @@
 import { pipeline } from 'node:stream/promises';
-import { hasReason, resourceTypes } from '@flotilla/api';
+import { hasReason, type Job, type Persisted, resourceTypes } from '@flotilla/api';
 import { type ApiClient, resourcePath } from '@flotilla/client';
 import { openCluster } from '@flotilla/cluster';
 import { ConfigError, durationFlag, integerFlag } from '@flotilla/process';
 import { defineCommand } from '../command.js';
 import { addKubeconfigFlag, type KubeconfigFlags } from '../kubeconfig-flag.js';
-import { chooseContainer, choosePod, resolveSubject } from './choose-pod.js';
+import { chooseContainer, choosePod, resolveSubject, type Subject } from './choose-pod.js';
+import { followJob } from './follow-job.js';
+import { LogFollower } from './log-follower.js';
 import { type LogLine, type LogSearch, searchLogs } from './search-logs.js';
 
 const linesPerWrite = 1_000;
@@ -35,7 +37,7 @@ export const logs = defineCommand<LogFlags>({
       .option('-c, --container <name>', 'container name, if the pod has several')
       .option('-l, --selector <labels>', 'label selector: search the logs of all matching pods')
       .option('--grep <text>', 'only lines that contain this text, ignoring case')
-      .option('-f, --follow', 'stream new lines', false)
+      .option('-f, --follow', 'stream new lines; for a workload, those of all its pods, including later ones', false)
       .option('-p, --previous', 'the log of the previous container instance', false)
       .option('--timestamps', 'begin each line with its time');
     durationFlag(command, 'since', 'only lines newer than this: 90s, 1h', '0s');
@@ -47,24 +49,28 @@ export const logs = defineCommand<LogFlags>({
       throw new ConfigError('specify a pod, or select pods with --selector');
     if (container !== undefined && flags.container !== undefined)
       throw new ConfigError('name the container either with --container or after the pod, not both');
-    if (isSearch && (flags.follow || flags.previous))
-      throw new ConfigError('--follow and --previous cannot be combined with --selector or --grep; name a pod, or use kubectl');
+    if (isSearch && flags.previous)
+      throw new ConfigError('--previous cannot be combined with --selector or --grep, which search earlier containers anyway');
 
     const client = await openCluster(flags);
     try {
       const namespace = flags.namespace || client.defaultNamespace;
-      const found = subject === undefined ? {} : await resolveSubject(client, namespace, subject);
+      const found: Subject = subject === undefined ? { selectors: [''] } : await resolveSubject(client, namespace, subject);
       const search: LogSearch = {
         namespace,
         pod: found.pod,
         container: container ?? flags.container,
-        selector: [found.selector, flags.selector].filter(Boolean).join(','),
+        selectors: found.selectors.map((selector) => [selector, flags.selector].filter(Boolean).join(',')),
         text: flags.grep ?? '',
         tail: flags.tail === -1 ? undefined : flags.tail,
         sinceMs: flags.since ? client.clock.wallMs() - flags.since : undefined,
       };
 
-      if (!isSearch) await copy(client, search, flags);
+      const isCronJob = found.workload?.kind === 'CronJob';
+      if (isCronJob && flags.previous) throw new ConfigError("--previous needs a pod; a CronJob's log has all its runs anyway");
+
+      if (flags.follow && !flags.previous && (isSearch || found.pod === undefined)) await follow(client, search, found, flags);
+      else if (!isSearch && !isCronJob) await copy(client, search, flags);
       else if (!(await print(client, search, flags))) await explainNoLines(client, search);
       return 0;
     } finally {
@@ -73,11 +79,31 @@ export const logs = defineCommand<LogFlags>({
   },
 });
 
+function formatter(hasPrefix: boolean, { timestamps }: LogFlags): (line: LogLine) => string {
+  return ({ pod, container, time, text }) => `${hasPrefix ? `${pod}/${container} ` : ''}${timestamps ? `${time} ` : ''}${text}\n`;
+}
+
+/** Runs until the user interrupts it or, for a Job, until that ends. */
+async function follow(client: ApiClient, search: LogSearch, { workload }: Subject, flags: LogFlags): Promise<void> {
+  // The cast is safe, because the kind is checked.
+  const job = workload?.kind === 'Job' ? (workload as Persisted<Job>) : undefined;
+  const hasOnePodAtATime = search.pod !== undefined || job?.spec.parallelism === 1;
+  const format = formatter(!hasOnePodAtATime, flags);
+  const wanted = search.text.toLowerCase();
+  const follower = new LogFollower(client, {
+    ...search,
+    fieldSelector: search.pod === undefined ? undefined : `metadata.name=${search.pod}`,
+    format: (line) => (line.text.toLowerCase().includes(wanted) ? format(line) : ''),
+  });
+
+  const { signal } = new AbortController();
+  await (job === undefined ? follower.run(signal) : followJob(client, job, follower, signal));
+}
+
 /** @returns whether the search found any line */
-async function print(client: ApiClient, search: LogSearch, { timestamps }: LogFlags): Promise<boolean> {
+async function print(client: ApiClient, search: LogSearch, flags: LogFlags): Promise<boolean> {
   const found = await searchLogs(client, search);
-  const format = ({ pod, container, time, text }: LogLine) =>
-    `${search.pod === undefined ? `${pod}/${container} ` : ''}${timestamps ? `${time} ` : ''}${text}\n`;
+  const format = formatter(search.pod === undefined, flags);
   function* pieces() {
     for (let start = 0; start < found.length; start += linesPerWrite)
       yield found
@@ -90,9 +116,11 @@ async function print(client: ApiClient, search: LogSearch, { timestamps }: LogFl
 }
 
 /** Tells a mistyped name from a search without a match. */
-async function explainNoLines(client: ApiClient, { namespace, pod, selector, container }: LogSearch): Promise<void> {
+async function explainNoLines(client: ApiClient, { namespace, pod, selectors, container }: LogSearch): Promise<void> {
   const fieldSelector = pod === undefined ? undefined : `metadata.name=${pod}`;
-  const { items } = await client.resource(resourceTypes.pods).list({ namespace, labelSelector: selector, fieldSelector });
+  const pods = client.resource(resourceTypes.pods);
+  const lists = await Promise.all(selectors.map((labelSelector) => pods.list({ namespace, labelSelector, fieldSelector })));
+  const items = lists.flatMap((list) => list.items);
   if (items.length === 0) return console.error(`No resources found in ${namespace} namespace.`);
 
   const names = new Set(
@@ -105,7 +133,7 @@ async function explainNoLines(client: ApiClient, { namespace, pod, selector, con
 /** Streams one container's log. For a deleted pod, prints the logs that its node has retained. */
 async function copy(client: ApiClient, search: LogSearch, flags: LogFlags): Promise<void> {
   const { namespace } = search;
-  const pod = search.pod ?? (await choosePod(client, namespace, search.selector));
+  const pod = search.pod ?? (await choosePod(client, namespace, search.selectors[0] ?? ''));
   const query = {
     container: search.container ?? (await defaultContainer(client, namespace, pod)),
     tailLines: search.tail,

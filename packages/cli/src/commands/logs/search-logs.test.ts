@@ -31,7 +31,7 @@ async function setUp(t: TestContext, breaks = 0) {
   const connection = { servers: [`http://127.0.0.1:${(server.address() as AddressInfo).port}`] };
   const client = new ApiClient({ connection, clock: testClock, random: testRandom, log: silentLogger });
   t.after(() => client.close().then(() => server.close()));
-  const all = { namespace: 'site', pod: undefined, selector: 'app=web', container: undefined, sinceMs: undefined };
+  const all = { namespace: 'site', pod: undefined, selectors: ['app=web'], container: undefined, sinceMs: undefined };
   const search = async (more: Partial<LogSearch>) =>
     (await searchLogs(client, { ...all, text: '', tail: undefined, ...more })).map(({ pod, text }) => `${pod} ${text}`);
   return { search, tails };

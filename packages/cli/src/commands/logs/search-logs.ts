@@ -4,9 +4,9 @@ import { type ApiClient, resourcePath } from '@flotilla/client';
 
 export interface LogSearch {
   readonly namespace: string;
-  /** If undefined, searches every pod that matches the selector. */
+  /** If undefined, searches every pod that matches one of the selectors. */
   readonly pod: string | undefined;
-  readonly selector: string;
+  readonly selectors: readonly string[];
   readonly container: string | undefined;
   readonly sinceMs: number | undefined;
   /** A substring that lines must contain, case-insensitive. */
@@ -28,7 +28,11 @@ export interface LogLine {
  * @throws StatusError if the user may not read logs
  */
 export async function searchLogs(client: ApiClient, search: LogSearch): Promise<readonly LogLine[]> {
-  const lines = (await Promise.all([linesOfGone(client, search), linesOfPods(client, search)])).flat().sort(byTime);
+  const reads = search.selectors.flatMap((selector) => [
+    linesOfGone(client, search, selector),
+    linesOfPods(client, search, selector),
+  ]);
+  const lines = (await Promise.all(reads)).flat().sort(byTime);
   const { tail } = search;
   if (tail === undefined) return lines;
 
@@ -41,7 +45,7 @@ function byTime(a: LogLine, b: LogLine): number {
   return compareText(a.time, b.time);
 }
 
-async function linesOfGone(client: ApiClient, { namespace, pod = '-', selector, container, sinceMs, text }: LogSearch) {
+async function linesOfGone(client: ApiClient, { namespace, pod = '-', container, sinceMs, text }: LogSearch, selector: string) {
   const query = {
     ended: true,
     grep: text,
@@ -64,8 +68,8 @@ async function linesOfGone(client: ApiClient, { namespace, pod = '-', selector, 
   }
 }
 
-async function linesOfPods(client: ApiClient, search: LogSearch): Promise<readonly LogLine[]> {
-  const { namespace, pod, selector } = search;
+async function linesOfPods(client: ApiClient, search: LogSearch, selector: string): Promise<readonly LogLine[]> {
+  const { namespace, pod } = search;
   const fields = pod === undefined ? {} : { fieldSelector: `metadata.name=${pod}` };
   const { items } = await client.resource(resourceTypes.pods).list({ namespace, labelSelector: selector, ...fields });
   const containers = items

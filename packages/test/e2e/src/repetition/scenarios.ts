@@ -1,7 +1,10 @@
-import { writeFile } from 'node:fs/promises';
+import { createReadStream } from 'node:fs';
+import { mkdtemp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { imageArchive } from '@flotilla/images';
 import { eventually } from '@flotilla/testing';
+import { writeImageArchive } from '../harness/image-archive.js';
+import { busyboxLayer } from '../harness/public-images.js';
 import type { Scenario, Site } from './repeat.js';
 
 const token = 'abcdef.0123456789abcdef';
@@ -41,6 +44,26 @@ async function receiveAlerts(site: Site): Promise<void> {
 const writeImage = (site: Site) =>
   write(site, 'app.tar', imageArchive({ name: 'localhost/app:1', config: {}, files: [{ path: '/version', text: '1' }] }));
 
+async function deployShell(site: Site): Promise<void> {
+  const archive = await writeImageArchive(
+    await busyboxLayer(await mkdtemp(join(site.machines.stateDir('cp1'), '../../run/image-'))),
+    {
+      'localhost/shell:1': { Env: ['PATH=/bin'], Cmd: ['sleep', '1000000'] },
+    },
+  );
+  await write(site, 'shell.tar', createReadStream(archive));
+
+  const labels = { app: 'shell' };
+  const template = { metadata: { labels }, spec: { containers: [{ name: 'shell', image: 'localhost/shell:1' }] } };
+  const spec = { selector: { matchLabels: labels }, template };
+  await write(
+    site,
+    'shell.json',
+    JSON.stringify({ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'shell' }, spec }),
+  );
+  await site.sh('cp1', 'flotilla image load shell.tar; flotilla deploy -f shell.json');
+}
+
 export const dailyUse: Scenario = {
   machines: ['cp1'],
   steps: [
@@ -77,6 +100,8 @@ export const dailyUse: Scenario = {
     { command: 'lab resume', args: 'scheduler' },
     { command: 'lab slow', args: 'scheduler' },
     { command: 'lab undo' },
+    { command: 'run', args: 'deployment/shell -- true', prepare: deployShell },
+    { command: 'exec', args: 'deployment/shell -- true' },
   ],
 };
 

@@ -1,0 +1,37 @@
+import { type Job, type Persisted, resourceTypes } from '@flotilla/api';
+import { type ApiClient, Informer } from '@flotilla/client';
+import type { LogFollower } from './log-follower.js';
+
+export function endOf({ status }: Job): string | undefined {
+  return status?.conditions?.find(({ type, status: is }) => ['Complete', 'Failed'].includes(type) && is === 'True')?.type;
+}
+
+/**
+ * Runs the follower until the Job has ended or is deleted, and all output is printed.
+ * @returns the Job's last known state
+ */
+export async function followJob(
+  client: ApiClient,
+  job: Persisted<Job>,
+  follower: LogFollower,
+  signal: AbortSignal,
+): Promise<Persisted<Job>> {
+  const { name, namespace } = job.metadata;
+  const last = Promise.withResolvers<Persisted<Job>>();
+  const see = (current: Persisted<Job>) => void (endOf(current) !== undefined && last.resolve(current));
+
+  // A watch, because a Job with a TTL or a history limit of 0 is deleted as soon as it ends.
+  const options = { namespace, fieldSelector: `metadata.name=${name}`, initialResourceVersion: '' } as const;
+  const jobs = new Informer(client.resource(resourceTypes.jobs), options);
+  jobs.addHandler({ added: see, updated: (_before, after) => see(after), deleted: last.resolve });
+  const done = new AbortController();
+  try {
+    void jobs.run(done.signal);
+    await jobs.synced(signal);
+    if (jobs.size === 0) last.resolve(job);
+    await follower.run(signal, last.promise);
+    return await last.promise;
+  } finally {
+    done.abort();
+  }
+}

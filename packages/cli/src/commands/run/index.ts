@@ -1,0 +1,57 @@
+import { resourceTypes } from '@flotilla/api';
+import { openCluster } from '@flotilla/cluster';
+import { ConfigError, durationFlag } from '@flotilla/process';
+import { findResource } from '../../find-resource.js';
+import { interruptible } from '../backup/signals.js';
+import { defineCommand } from '../command.js';
+import { addSessionFlags, exitCodeOfClosedPipe, type SessionFlags, usesTerminal } from '../exec/session.js';
+import { consolePodOf } from './console-pod.js';
+import { runConsole } from './run-console.js';
+import { runCronJob } from './run-cronjob.js';
+import { runningRelease } from './running-release.js';
+
+type Flags = SessionFlags & {
+  readonly entrypoint: boolean;
+  /** In milliseconds. */
+  readonly timeout: number;
+};
+
+export const run = defineCommand<Flags>({
+  name: 'run',
+  arguments: '<kind/name> [command...]',
+  description:
+    "Run a command in a new pod with a workload's image, environment and volumes, or run a CronJob now: flotilla run deployment/web -- sh, flotilla run cronjob/nightly",
+  options(command) {
+    addSessionFlags(command);
+    command.option('--no-entrypoint', "run the command itself, instead of passing it to the image's entrypoint");
+    durationFlag(command, 'timeout', 'how long to wait for the pod to start', '5m');
+  },
+  async run([subject = '', ...command], flags) {
+    const [, kind, name] = /^([^/]+)\/([^/]+)$/.exec(subject) ?? [];
+    if (kind === undefined || name === undefined)
+      throw new ConfigError(`"${subject}" is not a workload; use KIND/NAME, such as deployment/${subject.replaceAll('/', '')}`);
+    const isTerminal = usesTerminal(flags);
+
+    const client = await openCluster(flags);
+    try {
+      const namespace = flags.namespace || client.defaultNamespace;
+      const type = await findResource(client, kind);
+      if (command.length > 0) {
+        const release = await runningRelease(client, type, namespace, name);
+        const request = { command, container: flags.container, usesEntrypoint: flags.entrypoint, isTerminal };
+        const pod = consolePodOf(release, request);
+        return await interruptible((signal) => runConsole(client, pod, { timeoutMs: flags.timeout, signal })).catch(
+          exitCodeOfClosedPipe,
+        );
+      }
+
+      if (type.kind !== 'CronJob') throw new ConfigError(`name the command to run: flotilla run ${subject} -- sh`);
+      if (flags.container !== undefined || flags.tty === true || !flags.entrypoint)
+        throw new ConfigError('--container, --tty and --no-entrypoint need a command; without one, the CronJob runs as it is');
+      const cronJob = await client.resource(resourceTypes.cronJobs).get(name, { namespace });
+      return await interruptible((signal) => runCronJob(client, cronJob, { timeoutMs: flags.timeout, signal }));
+    } finally {
+      await client.close();
+    }
+  },
+});

@@ -1,0 +1,121 @@
+import {
+  isConsolePod,
+  isReady,
+  type LabelSelector,
+  labelSelectorText,
+  type Persisted,
+  type PersistentVolumeClaim,
+  type Pod,
+  type PodTemplateSpec,
+  podIsTerminal,
+  type ResourceNames,
+  resourceTypes,
+} from '@flotilla/api';
+import type { ApiClient } from '@flotilla/client';
+import { ConfigError } from '@flotilla/process';
+
+/** What a console is made from. */
+export interface Release {
+  readonly namespace: string;
+  /** The workload's name. */
+  readonly name: string;
+  readonly template: PodTemplateSpec;
+  /** The hash at the end of the revision's name. */
+  readonly hash?: string;
+  /** The node of one of its ready or running pods. */
+  readonly nodeName?: string | undefined;
+}
+
+interface Revision {
+  readonly object: Persisted;
+  readonly number: number;
+  readonly template: PodTemplateSpec;
+}
+
+/** @throws ConfigError for a kind that is not supported */
+export async function runningRelease(client: ApiClient, type: ResourceNames, namespace: string, name: string): Promise<Release> {
+  const get = { namespace };
+  switch (`${type.kind}.${type.group}`) {
+    case 'Deployment.apps':
+      return chooseRevision(client, await client.resource(resourceTypes.deployments).get(name, get), replicaSetsOf);
+    case 'DaemonSet.apps':
+      return chooseRevision(client, await client.resource(resourceTypes.daemonSets).get(name, get), controllerRevisionsOf);
+    case 'StatefulSet.apps': {
+      const set = await client.resource(resourceTypes.statefulSets).get(name, get);
+      const first = `${name}-${set.spec.ordinals?.start ?? 0}`;
+      const release = await chooseRevision(client, set, controllerRevisionsOf, first);
+      return { ...release, template: withClaims(release.template, set.spec.volumeClaimTemplates ?? [], first) };
+    }
+    case 'CronJob.batch': {
+      const { spec } = await client.resource(resourceTypes.cronJobs).get(name, get);
+      return { namespace, name, template: spec.jobTemplate.spec?.template ?? {} };
+    }
+    default:
+      throw new ConfigError(`cannot run a command from a ${type.kind}; name a Deployment, StatefulSet, DaemonSet or CronJob`);
+  }
+}
+
+type Workload = Persisted & {
+  readonly spec: { readonly selector: LabelSelector; readonly template: PodTemplateSpec };
+};
+type Selection = { readonly namespace: string; readonly labelSelector: string };
+
+/**
+ * Chooses the oldest revision that has a ready pod, or else any pod: a rollout that has not replaced it is unfinished or has
+ * failed. If nothing runs, it is the workload's own template.
+ * @param nodeOf the pod whose node is reported; by default, one of the revision's
+ */
+async function chooseRevision(
+  client: ApiClient,
+  workload: Workload,
+  list: (client: ApiClient, selection: Selection) => Promise<readonly Revision[]>,
+  nodeOf?: string,
+): Promise<Release> {
+  const { namespace = '', name, uid } = workload.metadata;
+  const selection = { namespace, labelSelector: labelSelectorText(workload.spec.selector) };
+  const [listed, { items }] = await Promise.all([list(client, selection), client.resource(resourceTypes.pods).list(selection)]);
+  const revisions = listed.filter(({ object }) => isOwnedBy(object, uid)).sort((a, b) => a.number - b.number);
+  const live = items.filter((pod) => !isConsolePod(pod) && !podIsTerminal(pod) && pod.metadata.deletionTimestamp === undefined);
+
+  const hashOf = (text = '') => text.slice(text.lastIndexOf('-') + 1);
+  const isOf = (pod: Persisted<Pod>, { metadata }: Persisted) =>
+    isOwnedBy(pod, metadata.uid) ||
+    (isOwnedBy(pod, uid) && hashOf(pod.metadata.labels?.['controller-revision-hash']) === hashOf(metadata.name));
+
+  for (const pods of [live.filter(isReady), live]) {
+    for (const { object, template } of revisions) {
+      const pod = pods.find((one) => isOf(one, object));
+      if (pod === undefined) continue;
+      const neighbor = nodeOf === undefined ? pod : live.find(({ metadata }) => metadata.name === nodeOf);
+      return { namespace, name, template, hash: hashOf(object.metadata.name), nodeName: neighbor?.spec.nodeName };
+    }
+  }
+  return { namespace, name, template: workload.spec.template };
+}
+
+function isOwnedBy({ metadata }: Persisted, uid: string): boolean {
+  return metadata.ownerReferences?.some((owner) => owner.uid === uid) === true;
+}
+
+async function replicaSetsOf(client: ApiClient, selection: Selection): Promise<readonly Revision[]> {
+  const { items } = await client.resource(resourceTypes.replicaSets).list(selection);
+  return items.map((object) => ({
+    object,
+    number: Number(object.metadata.annotations?.['deployment.kubernetes.io/revision']),
+    template: object.spec.template ?? {},
+  }));
+}
+
+async function controllerRevisionsOf(client: ApiClient, selection: Selection): Promise<readonly Revision[]> {
+  const { items } = await client.resource(resourceTypes.controllerRevisions).list(selection);
+  // The cast is safe, because the controllers of both kinds store their template there.
+  return items.map((object) => ({ object, number: Number(object.revision), template: (object.data as Workload).spec.template }));
+}
+
+/** Adds the claims of one of a StatefulSet's pods, which replace volumes of the same name. */
+function withClaims(template: PodTemplateSpec, claims: readonly PersistentVolumeClaim[], pod: string): PodTemplateSpec {
+  const { spec = { containers: [] } } = template;
+  const added = claims.map(({ metadata: { name = '' } }) => ({ name, persistentVolumeClaim: { claimName: `${name}-${pod}` } }));
+  const others = (spec.volumes ?? []).filter((volume) => !added.some(({ name }) => name === volume.name));
+  return { ...template, spec: { ...spec, volumes: [...added, ...others] } };
+}
