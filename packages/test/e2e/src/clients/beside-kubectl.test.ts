@@ -272,7 +272,7 @@ describe('delete does what kubectl does', () => {
 });
 
 describe('what only kubectl has is refused with a pointer to it', () => {
-  const rarer = ['get pods -w', 'apply -f app --prune', 'apply -f https://example.invalid/a.yaml', 'logs -f -l app=web'];
+  const rarer = ['get pods -w', 'apply -f app --prune', 'apply -f https://example.invalid/a.yaml', 'logs -f --prefix web'];
   forEachLine(['get pods -o jsonpath={.items}'], rarer, async (line) => {
     const { code, stdout, stderr } = await type('flotilla', line);
     assert.deepEqual([code, stdout], [1, '']);
