@@ -15,7 +15,7 @@ export interface ContainerName {
 }
 
 /** A terminal's size, as `tty.WriteStream` reports it. */
-export interface Terminal {
+interface Terminal {
   readonly columns: number;
   readonly rows: number;
   on(event: 'resize', listener: () => void): unknown;
