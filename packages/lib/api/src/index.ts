@@ -58,6 +58,7 @@ export {
 export { confineUsersLabel, hasKubernetesTiming, timingSetting } from './conventions/cluster-settings.js';
 export { type ComposePod, composeNames, hasAllPorts, isComposeHostName, isComposePod } from './conventions/compose.js';
 export { parseComposePod } from './conventions/compose-pod.js';
+export { consoleHeartbeat, consoleNames, cronJobLabel, isConsolePod, jobSpecOf } from './conventions/consoles.js';
 export {
   type DiskRoom,
   type DiskSpace,

@@ -1,5 +1,6 @@
 import {
   hasAllPorts,
+  isConsolePod,
   isReady,
   matchesLabelSelector,
   type Persisted,
@@ -66,7 +67,7 @@ export function podsOf(view: View, service: Persisted<Service>): readonly Persis
   const selector = { matchLabels: service.spec.selector ?? {} };
   return view
     .list(resourceTypes.pods, service.metadata.namespace)
-    ?.filter((pod) => !podIsTerminal(pod) && matchesLabelSelector(selector, pod.metadata.labels));
+    ?.filter((pod) => !podIsTerminal(pod) && !isConsolePod(pod) && matchesLabelSelector(selector, pod.metadata.labels));
 }
 
 function manualEndpoints(view: View, { metadata }: Persisted<Service>): number | undefined {
