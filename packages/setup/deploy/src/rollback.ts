@@ -19,6 +19,7 @@ import { type Destination, pendingEntries, releaseDestination, workloadDestinati
 import { recordWhatIsFound } from './plan/found-state.js';
 import { sortLeftovers } from './plan/leftovers.js';
 import { planRelease } from './plan/plan.js';
+import { behindPrerequisites } from './plan/prerequisites.js';
 import { printPlan, type Row } from './plan/render.js';
 import { setKeysAnnotation } from './plan/set-keys.js';
 import type { Step, Wanted } from './plan/step.js';
@@ -114,7 +115,9 @@ async function planChange(session: Locked, situation: Situation, options: Rollba
   const later = laterObjects(situation);
   const left = await outlasting(session, () => sortLeftovers(session, later.removable, wanted));
   const removed = left.removable;
-  const plan = await outlasting(session, () => planRelease(session, wanted, { application, isWhole: false, removed }));
+  const plan = await outlasting(session, () =>
+    planRelease(session, behindPrerequisites(wanted), { application, isWhole: false, removed }),
+  );
 
   const rows = [
     ...removed.map((object): Row => ({ verb: 'remove', object, details: 'came with a later release' })),

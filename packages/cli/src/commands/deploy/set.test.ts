@@ -18,6 +18,26 @@ async function released(...more: readonly (typeof reader)[]) {
 }
 
 describe('--set', { concurrency: true }, () => {
+  test('restarts readers in their stated order, and a rollback to its release keeps that order', async () => {
+    const app = await newNamespace();
+    const client = workload('Deployment', 'client', {
+      container: readsSecret,
+      annotations: { 'flotilla.local/after': 'deployment/web' },
+    });
+    await ok(app.deploy([secret(first), reader, client], shop));
+    assert.match(await ok(app.set(rotation)), /deployment\/web +restart.*deployment\/client +restart/s);
+    await ok(app.set({ set: ['app:OTHER=changed'] }));
+    await ok(app.rollBack(undefined, { secrets: 'restore' }));
+  });
+
+  test("refuses a value that a Compose service's command has too", async () => {
+    const app = await newNamespace();
+    await ok(app.deploy([secret({ ...first, FLOTILLA_ARGUMENT_1: '--password=first' }), reader], shop));
+    for (const flags of [rotation, { unset: ['app:FLOTILLA_ARGUMENT_1'] }])
+      assert.match(await app.set(flags), /^threw.*also in a command/s);
+    await ok(app.set({ set: ['app:OTHER=changed'] }, { isDryRun: true }));
+  });
+
   test('restarts only the readers, with the images that they run, and a repetition changes nothing', async () => {
     const app = await newNamespace();
     const others = [job('done'), workload('Deployment', 'cache'), workload('StatefulSet', 'db', { container: readsSecret })];

@@ -2,7 +2,6 @@
 
 import { isRecord } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
-import type { Memory } from './facts.js';
 import type { KeyPath, Report } from './report.js';
 
 const mountChoices = ['empty', 'copy', 'files', 'none'] as const;
@@ -63,10 +62,12 @@ export function parseChoices({ site = [], publish = [], mount = [], allowUnset =
 }
 
 /** A flag that is left out keeps its earlier value. */
-export function withRemembered(flags: Choices, memory: Memory): Choices {
+export function withRemembered(flags: Choices, memory: Partial<Choices>, isCopy: boolean): Choices {
+  // The copy of a namespace must not publish the original's hostnames and ports.
+  const { sites, published } = isCopy ? flags : memory;
   return {
-    sites: { ...memory.sites, ...flags.sites },
-    published: { ...memory.published, ...flags.published },
+    sites: { ...sites, ...flags.sites },
+    published: { ...published, ...flags.published },
     mounts: { ...memory.mounts, ...flags.mounts },
     unset: [...(memory.unset ?? []), ...flags.unset],
   };

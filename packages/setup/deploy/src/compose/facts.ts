@@ -35,6 +35,8 @@ export interface HostPath {
 
 /** What one release leaves for the next, in a ConfigMap. */
 export interface Memory extends Partial<Choices> {
+  /** Where it was written. A restore can copy it into another namespace. */
+  readonly namespace?: string;
   /** The claim that each `SERVICE:PATH` mounts. */
   readonly claims?: Readonly<Record<string, string>>;
   /** The CPU architecture of the builds. */

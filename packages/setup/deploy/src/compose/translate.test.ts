@@ -61,6 +61,12 @@ test('a flag that is left out keeps its value, and an empty one withdraws it', (
   assert.deepEqual(translated(services, { after: third }).names, translated(services).names);
 });
 
+test("the copy of a namespace does not publish what the original's flags have", () => {
+  const services = { web: { expose: ['80'] } };
+  const after = translated(services, { flags: { site: ['web=a.example'], publish: ['web:22'] } });
+  assert.deepEqual(translated(services, { after, namespace: 'staging' }).names, translated(services).names);
+});
+
 test('a flag wins over x-flotilla, and a mistake in either is refused', () => {
   const web = { expose: ['80'], 'x-flotilla': { site: 'a.example' } };
   assert.match(JSON.stringify(translated({ web }).objects), /"host":"a.example"/);

@@ -35,7 +35,8 @@ export function memoryName(application: string): string {
 /** Turns Compose's model of a project into ordinary objects. It is pure, given that `readHostPath` always answers alike. */
 export function translate(project: Project, facts: Facts): Translation {
   const report = new Report();
-  const context: Context = { project, facts, report, choices: withRemembered(facts.flags, facts.memory) };
+  const choices = withRemembered(facts.flags, facts.memory, facts.memory.namespace !== facts.namespace);
+  const context: Context = { project, facts, report, choices };
   checkKeys(project, report);
   readExtension(Reflect.get(project, 'x-flotilla'), [], [], report);
   const unset = checkVariables(context);
@@ -125,6 +126,7 @@ function memoryOf({ project, facts, choices }: Context, storage: Storage, unset:
     ([subject, choice]) => storage.subjects.has(subject) && ['files', 'none'].includes(choice),
   );
   const memory: Memory = {
+    namespace: facts.namespace,
     sites: ofServices(choices.sites),
     published: ofServices(choices.published),
     mounts: Object.fromEntries(mounts),

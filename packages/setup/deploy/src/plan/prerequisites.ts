@@ -43,3 +43,19 @@ export function prerequisiteProblems(targets: readonly Target[], isWhole: boolea
     });
   });
 }
+
+/** Moves each workload behind those that it waits for. Recorded versions need that, because no file gives them an order. */
+export function behindPrerequisites<T extends Target>(targets: readonly T[]): readonly T[] {
+  const seen = new Set<T>();
+  const ordered: T[] = [];
+  const visit = (target: T) => {
+    if (seen.has(target)) return;
+    seen.add(target);
+    const names = statedPrerequisites(target)?.map(({ name }) => name) ?? [];
+    if (names.length > 0)
+      targets.filter((other) => other.namespace === target.namespace && names.includes(shortName(other))).forEach(visit);
+    ordered.push(target);
+  };
+  targets.forEach(visit);
+  return ordered;
+}

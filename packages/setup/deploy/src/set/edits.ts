@@ -1,7 +1,7 @@
 /** Finds the Secrets and ConfigMaps that `--set` means, and works out their new versions. */
 
 import { randomBytes } from 'node:crypto';
-import { type KubernetesObject, type ResourceNames, resourceTypes } from '@flotilla/api';
+import { composeNames, type KubernetesObject, type ResourceNames, resourceTypes } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
 import { lastAppliedAnnotation, withLastApplied } from '@flotilla/cluster';
 import {
@@ -44,11 +44,25 @@ export async function readEdits(session: Session, assignments: readonly Assignme
       throw new ConfigError(`--unset: ${shortName(object)} has no key ${key}; it has ${keys}`);
     }
 
+    refuseArguments(object, key, value);
     const isEncoded = value !== undefined && kindOf(object) === 'Secret';
     values.set(key, isEncoded ? Buffer.from(value).toString('base64') : value);
     edits.set(identityOf(object), { ...object, values });
   }
   return [...edits.values()];
+}
+
+/** A Compose file's variable may also be part of a command, which only a release of the file makes again. */
+function refuseArguments(object: Live, key: string, value: string | undefined): void {
+  const { argumentPrefix } = composeNames;
+  const decoded = new Map([...dataOf(object.live)].map(([name, text]) => [name, Buffer.from(String(text), 'base64').toString()]));
+  const earlier = decoded.get(key);
+  const hasEarlier = ([name, text]: readonly [string, string]) =>
+    name.startsWith(argumentPrefix) && earlier && text.includes(earlier);
+  if (key.startsWith(argumentPrefix) || (earlier !== value && [...decoded].some(hasEarlier)))
+    throw new ConfigError(
+      `the value of ${key} is also in a command or health check that reads ${shortName(object)}; change the variable, and release the Compose file`,
+    );
 }
 
 async function findConfiguration(session: Session, { kind, name }: Pick<Assignment, 'kind' | 'name'>): Promise<Live> {

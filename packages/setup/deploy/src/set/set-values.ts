@@ -2,6 +2,7 @@ import { fieldAt, findSame, kindOf, rollingKinds, shortName } from '../objects.j
 import { namesReadBy, withChecksums } from '../plan/checksums.js';
 import { recordWhatIsFound } from '../plan/found-state.js';
 import { planRelease } from '../plan/plan.js';
+import { behindPrerequisites } from '../plan/prerequisites.js';
 import { printPlan } from '../plan/render.js';
 import type { Step, Wanted } from '../plan/step.js';
 import { type Application, applicationOf, belongsTo, chooseApplication, isUnnamed, markFor } from '../record/application.js';
@@ -73,7 +74,11 @@ async function planChange(
 
   await redactSecretsOf(session, restarted);
   for (const secret of wanted.filter((one) => kindOf(one) === 'Secret')) session.redactor.addSecret(secret.object);
-  const plan = await planRelease(session, wanted, { application: history.application, isWhole: false, removed: [] });
+  const plan = await planRelease(session, behindPrerequisites(wanted), {
+    application: history.application,
+    isWhole: false,
+    removed: [],
+  });
   const steps = plan.steps.map((step) => withReason(step, edits));
 
   const {

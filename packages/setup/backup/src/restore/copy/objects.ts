@@ -1,6 +1,7 @@
 /** Turns the saved objects of a namespace into those of a copy, which runs nothing and takes nothing from the original. */
 
 import {
+  composeNames,
   confineUsersLabel,
   gatewaySharing,
   isRecord,
@@ -155,8 +156,8 @@ function internalService(service: Persisted & Service): Persisted {
   };
 
   // Load balancers and DNS controllers take addresses and hostnames from annotations of their own.
-  const isOfTool = (key: string) =>
-    [applicationAnnotation, lastAppliedAnnotation].includes(key) || key.startsWith('meta.helm.sh/');
+  const kept = [applicationAnnotation, lastAppliedAnnotation, composeNames.allPortsAnnotation, composeNames.aliasesAnnotation];
+  const isOfTool = (key: string) => kept.includes(key) || key.startsWith('meta.helm.sh/');
   const annotations = Object.fromEntries(Object.entries(metadata.annotations ?? {}).filter(([key]) => isOfTool(key)));
   const copy = { ...omit(service, ['status']), metadata: { ...metadata, annotations }, spec: internal };
   return copy;
