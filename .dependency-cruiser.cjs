@@ -187,6 +187,26 @@ const ownDiskUsers = [
   ...['container-processes', 'file-pool', 'staged-volume', 'staging', 'volume-restores'],
 ];
 
+/** The files of the product that may import node:child_process, below packages/GROUP/. */
+const spawners = [
+  // The one way to run a program, and helpers for the files below.
+  ...['system/src/programs/[^/]+', 'system/src/require-stdio', 'supervisor/src/processes/socket-opener'],
+  // Daemons, monitors, and processes that hold a namespace or must outlive their parent.
+  ...['system/src/ruleset-watch', 'kubelet/src/backup/process-pause', 'proxy/src/probes/probe-pod'],
+  'runtimes/src/builtin/(keeper-process|pod-dialer|sandbox-holder|user-namespace)',
+  'runtimes/src/volume-access/volume-helper',
+  'supervisor/src/(alerts-task|control/spawn-supervisor|hosts/(egress|etcd-relay|namespaces))',
+  'supervisor/src/processes/(journal|managed-process|stop-pods)',
+  // The processes of containers, and an administrator's scripts that run as another user.
+  ...['runtimes/src/local/(exec|main-process|spawn-parent|terminal)', 'runtimes/src/builtin/oci/terminal-relay'],
+  'loadbalancer/src/virtual-ip/tracked-script',
+  // Programs that get the terminal, or may ask the user.
+  ...['cli/src/commands/doctor/index', 'http/src/dial/exec-plugin', 'machine/src/(distribution/archive|remote/ssh)'],
+  'supervisor/src/system/run-in-user-namespace',
+  // Backups, whose callers hold the pipes across requests, and measure progress themselves.
+  ...['kubelet/src/backup/tar', 'backup/src/locations/restic'],
+];
+
 module.exports = {
   forbidden: [
     ...packageRules,
@@ -212,6 +232,13 @@ module.exports = {
         "a pod's volume can hang, so use volumeAccess; list a file in ownDiskUsers only if it touches just the node's disk",
       from: { path: '^packages/node/kubelet/src/(volumes|backup)/', pathNot: `\\.test\\.ts$|/(${ownDiskUsers.join('|')})\\.ts$` },
       to: { dependencyTypes: ['core'], path: '^(node:)?fs' },
+    },
+    {
+      name: 'one-way-to-run-a-program',
+      severity: 'error',
+      comment: 'use runProgram, followProgram or streamProgram from @flotilla/system; list a daemon or a terminal in spawners',
+      from: { path: '^packages/', pathNot: `\\.test\\.ts$|/testing/|^packages/test/|/(${spawners.join('|')})\\.ts$` },
+      to: { dependencyTypes: ['core'], path: '^(node:)?child_process$' },
     },
     {
       name: 'no-cycles',

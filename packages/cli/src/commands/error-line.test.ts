@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { StateDir } from '@flotilla/cluster';
+import { runProgramSync } from '@flotilla/system';
 import { errorLine } from './error-line.js';
 
 function lineOf(attempt: () => unknown): string {
@@ -26,6 +27,10 @@ test('a system error is one line that says what to do', () => {
     /^Error: EISDIR.*; name a file instead$/,
   );
   assert.match(errorLine(spawnSync('no-such-program').error), /^Error: .*; install no-such-program, or add it to PATH$/);
+  assert.throws(
+    () => runProgramSync(['no-such-program']),
+    (error) => errorLine(error) === 'Error: no-such-program is not installed; install it, or add it to PATH',
+  );
   const denied = Object.assign(new Error('EACCES: permission denied'), { code: 'EACCES', path: '/etc/hidden/cluster.json' });
   assert.match(errorLine(denied), process.getuid?.() === 0 ? /permissions of \/etc$/ : /\/etc belongs to root: .* sudo$/);
 });

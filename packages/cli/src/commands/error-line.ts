@@ -31,7 +31,8 @@ export function errorLine(error: unknown): string {
   return `Error: ${error.message}${advice === undefined ? '' : `; ${advice}`}`;
 }
 
-function adviceFor({ code = '', syscall = '', path }: NodeJS.ErrnoException): string | undefined {
+function adviceFor({ name, code = '', syscall = '', path }: NodeJS.ErrnoException): string | undefined {
+  if (name === 'ProgramNotStarted') return code === 'ENOENT' ? 'install it, or add it to PATH' : undefined;
   if (code === 'ERR_MODULE_NOT_FOUND') return 'the installation is incomplete: rebuild or reinstall it';
   if (code === 'ENOENT' && syscall.startsWith('spawn')) return `install ${path}, or add it to PATH`;
   if (syscall === 'uv_cwd') return 'the current directory was deleted: change to another one';

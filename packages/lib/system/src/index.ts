@@ -5,7 +5,7 @@ export { checkoutRoot } from './checkout-root.js';
 export { connectTcp, connectTimeoutError, connectToHost } from './connect-tcp.js';
 export { isNoFlowDeleted } from './conntrack.js';
 export { isDiskFull } from './disk-full.js';
-export { hostCommandLimit } from './host-command.js';
+export { FileLockError, lockFile, tryLockFile } from './file-lock.js';
 export { respondsOk } from './http-probe.js';
 export { ignoreWithoutIpv6, interfacesWith, ipv6Problem, stableIpv6Addresses } from './ipv6.js';
 export { enableIpv6Forwarding } from './ipv6-forwarding.js';
@@ -71,10 +71,9 @@ export {
   ProgramError,
   ProgramFailed,
   ProgramNotStarted,
-  type ProgramOutput,
   ProgramTimedOut,
 } from './programs/program-error.js';
-export { type RunOptions, runProgram, runProgramSync } from './programs/run-program.js';
+export { runProgram, runProgramSync } from './programs/run-program.js';
 export { killGroup, noTimeout } from './programs/running-program.js';
 export { followProgram, streamProgram } from './programs/stream-program.js';
 export { pathExists, readIfPossible, readUnlessMissing } from './read-file.js';

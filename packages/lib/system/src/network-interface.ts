@@ -1,11 +1,9 @@
-import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
-import { promisify } from 'node:util';
 import { errorMessage, familyOf, hostCidr, isInCidr, isIpv4 } from '@flotilla/base';
-import { hostCommandLimit } from './host-command.js';
+import { ProgramFailed } from './programs/program-error.js';
+import { runProgram } from './programs/run-program.js';
 
-const run = (program: string, args: readonly string[]) => promisify(execFile)(program, args, hostCommandLimit);
 /** The timeout of `arping`, which takes about a second to send two gratuitous ARP packets. */
 const arpingTimeoutMs = 5_000;
 
@@ -34,12 +32,12 @@ export function findInterface(virtualIp: string, wanted: string | undefined): Ne
  * @throws if the kernel rejects the address
  */
 export async function addAddress({ name }: NetworkInterface, cidr: string, options: readonly string[] = []): Promise<void> {
-  await run('ip', ['address', 'replace', cidr, 'dev', name, ...options]);
+  await runProgram(['ip', 'address', 'replace', cidr, 'dev', name, ...options]);
 }
 
 /** Succeeds if the address is already gone. The exit code of `ip` does not tell that from a failure, so its text must. */
 export async function removeAddress({ name }: NetworkInterface, cidr: string): Promise<void> {
-  await run('ip', ['address', 'del', cidr, 'dev', name]).catch((error: unknown) => {
+  await runProgram(['ip', 'address', 'del', cidr, 'dev', name]).catch((error: unknown) => {
     if (!/Cannot assign requested address|Address not available|Address not found|Cannot find device/i.test(errorMessage(error)))
       throw error;
   });
@@ -64,7 +62,7 @@ export function isAddressMissing({ name }: NetworkInterface, address: string): b
 export async function announceAddress({ name, mac }: NetworkInterface, address: string): Promise<void> {
   if (isIpv4(address) && (await announceWithArping(name, address))) return;
   writeFileSync(`/proc/sys/net/${isIpv4(address) ? `ipv4/conf/${name}/arp_notify` : `ipv6/conf/${name}/ndisc_notify`}`, '1');
-  await run('ip', ['link', 'set', 'dev', name, 'address', networkInterfaces()[name]?.[0]?.mac ?? mac]);
+  await runProgram(['ip', 'link', 'set', 'dev', name, 'address', networkInterfaces()[name]?.[0]?.mac ?? mac]);
 }
 
 /** Two programs are called `arping`: that of iputils, which BusyBox imitates, and Thomas Habets'. */
@@ -77,7 +75,8 @@ async function announceWithArping(name: string, address: string): Promise<boolea
 }
 
 function arping(args: readonly string[]): Promise<{ ok: boolean; stdout: string }> {
-  return new Promise((resolve) => {
-    execFile('arping', args, { timeout: arpingTimeoutMs }, (error, stdout) => resolve({ ok: error === null, stdout }));
-  });
+  return runProgram(['arping', ...args], { timeoutMs: arpingTimeoutMs }).then(
+    ({ stdout }) => ({ ok: true, stdout }),
+    (error: unknown) => ({ ok: false, stdout: error instanceof ProgramFailed ? error.stdout : '' }),
+  );
 }

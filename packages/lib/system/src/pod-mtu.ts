@@ -1,8 +1,6 @@
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
-import { hostCommandLimit } from './host-command.js';
 import { interfacesWith } from './ipv6.js';
 import { defaultInterfaces, readNetworkInfo } from './own-address.js';
+import { runProgram } from './programs/run-program.js';
 import { wireguard } from './wireguard.js';
 
 const ethernetMtu = 1_500;
@@ -34,7 +32,7 @@ export function podMtu({ mtus, own, egress }: HostLinks, overheadBytes: number |
 
 /** `podMtu` for this host's interfaces as they are now. */
 export async function readPodMtu({ nodeIp, overheadBytes }: PodPath, hasIpv6: boolean): Promise<number> {
-  const { stdout } = await promisify(execFile)('ip', ['-j', 'link', 'show'], { ...hostCommandLimit, maxBuffer: 2 ** 26 });
+  const { stdout } = await runProgram(['ip', '-j', 'link', 'show']);
   const links: readonly { readonly ifname: string; readonly mtu: number }[] = JSON.parse(stdout);
   const mtus = new Map(links.map(({ ifname, mtu }) => [ifname, mtu]));
   const [[own], [egress]] = [interfacesWith([nodeIp]), defaultInterfaces(readNetworkInfo().routes)];

@@ -1,6 +1,6 @@
-import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { hostCommandLimit } from './host-command.js';
+import { ProgramFailed } from './programs/program-error.js';
+import { runProgramSync } from './programs/run-program.js';
 
 export function hasSystemd(): boolean {
   return existsSync('/run/systemd/system');
@@ -8,8 +8,11 @@ export function hasSystemd(): boolean {
 
 /** Whether systemd is stopping this machine, as opposed to only a unit. */
 export function isShuttingDown(): boolean {
-  return (
-    hasSystemd() &&
-    spawnSync('systemctl', ['is-system-running'], { ...hostCommandLimit, encoding: 'utf8' }).stdout?.trim() === 'stopping'
-  );
+  if (!hasSystemd()) return false;
+  try {
+    runProgramSync(['systemctl', 'is-system-running']);
+    return false; // It exits with 0 only in the state "running".
+  } catch (error) {
+    return error instanceof ProgramFailed && error.stdout.trim() === 'stopping';
+  }
 }

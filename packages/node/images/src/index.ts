@@ -1,9 +1,9 @@
 export { type BlobImage, listImageBlobs, manifestMediaType, openBlobImage, readDocumentBlob } from './blobs/blob-image.js';
 export { BlobStore } from './blobs/blob-store.js';
+export { parseSecretJson, runCredentialProgram } from './credentials/credential-program.js';
 export type { Credentials } from './credentials/credentials.js';
 export { dockerCredentials } from './credentials/docker-config.js';
 export { credentialsFor, matchesImage } from './credentials/keyring.js';
-export { parseSecretJson, runCredentialProgram } from './credentials/run-program.js';
 export { digestOf } from './digest.js';
 export { ArchiveBlobs } from './files/archive-blobs.js';
 export { extractArchive } from './files/extract-archive.js';

@@ -61,6 +61,12 @@ export const retryAfterMsMax = 30_000;
 /** How long a program that supplies registry credentials may run, as for Kubernetes' credential providers. */
 export const credentialProgramTimeoutMs = 60_000;
 
+/** How much such a program may print. */
+export const credentialBytesMax = 2 ** 20;
+
+/** How long tar may neither read nor write. An overloaded disk can stall it for minutes. */
+export const tarIdleTimeoutMs = 15 * 60_000;
+
 /** The minimum age of an unreferenced layer before it is deleted: longer than any pull takes. */
 export const orphanAgeMsMin = 3_600_000;
 

@@ -1,5 +1,5 @@
-import { spawn } from 'node:child_process';
-import { hasCode, joinSafe, type SafeText, safe, type TrustedList } from '@flotilla/base';
+import { errorMessage, hasCode, joinSafe, type SafeText, safe, type TrustedList } from '@flotilla/base';
+import { ProgramFailed, ProgramTimedOut, runProgram } from '@flotilla/system';
 import { commandTimeoutMs } from './limits.js';
 
 /** A host program failed or is not installed. The message includes its standard error. */
@@ -37,31 +37,23 @@ export type RunCommand = <const Args extends readonly string[]>(
 /** Accepts unvalidated text. Only tests use this type; other code gets a `RunCommand`. */
 export type RunUnchecked = (program: string, args: readonly string[], input?: string) => Promise<string>;
 
-export const runUnchecked: RunUnchecked = (program, args, input = '') =>
-  new Promise((resolve, reject) => {
-    const child = spawn(program, args, { timeout: commandTimeoutMs, killSignal: 'SIGKILL', stdio: 'pipe' });
-    child.once('error', (error) => {
-      const missing = 'code' in error && error.code === 'ENOENT';
-      const isExhausted = hasCode(error, 'EAGAIN', 'EMFILE', 'ENFILE');
-      if (isExhausted) reject(new InterruptedCommandError(`${program}: ${error.message}`));
-      else reject(new CommandError(missing ? `${program} is not installed` : `${program}: ${error.message}`, missing));
-    });
-    if (child.pid === undefined) return; // It has failed to start, and may have no streams.
-    const output: Buffer[] = [];
-    let problem = '';
-    child.stdout.on('data', (chunk: Buffer) => output.push(chunk));
-    child.stderr.setEncoding('utf8').on('data', (text: string) => {
-      problem = (problem + text).slice(0, messageCharactersMax);
-    });
-    child.stdin.on('error', () => {}); // Ignore EPIPE, which occurs if the program exits before reading all input.
-    child.once('close', (code, signal) => {
-      if (code === 0) resolve(Buffer.concat(output).toString());
-      else if (signal === 'SIGTERM' || signal === 'SIGKILL')
-        reject(new InterruptedCommandError(`${[program, ...args].join(' ')}: timed out or was killed (${signal})`));
-      else reject(new CommandError(`${[program, ...args].join(' ')}: ${problem.trim() || `exited with ${signal ?? code}`}`));
-    });
-    child.stdin.end(input);
-  });
+export const runUnchecked: RunUnchecked = async (program, args, input = '') => {
+  try {
+    return (await runProgram([program, ...args], { input, timeoutMs: commandTimeoutMs })).stdout;
+  } catch (error) {
+    throw commandErrorOf([program, ...args].join(' '), error);
+  }
+};
+
+function commandErrorOf(command: string, error: unknown): CommandError {
+  if (hasCode(error, 'EAGAIN', 'EMFILE', 'ENFILE')) return new InterruptedCommandError(errorMessage(error));
+  if (error instanceof ProgramTimedOut) return new InterruptedCommandError(`${command}: ${error.message}`);
+  if (!(error instanceof ProgramFailed)) return new CommandError(errorMessage(error), hasCode(error, 'ENOENT'));
+
+  const { exitCode, signal, stderr } = error;
+  if (signal === 'SIGTERM' || signal === 'SIGKILL') return new InterruptedCommandError(`${command}: was killed (${signal})`);
+  return new CommandError(`${command}: ${stderr.slice(0, messageCharactersMax).trim() || `exited with ${signal ?? exitCode}`}`);
+}
 
 /** Truncates errors: nft echoes a rejected line, which may hold thousands of elements. */
 const messageCharactersMax = 2_000;

@@ -1,6 +1,6 @@
 import { mkdir, readlink, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { runProgram } from './builtin/run-program.js';
+import { runHostTool } from './builtin/host-tools.js';
 import { shareMountOf, unmountBelow } from './mount-table.js';
 import type { PinnedPath } from './pinned/pinned-path.js';
 import { pinSubPath } from './pinned/sub-path.js';
@@ -22,7 +22,7 @@ export async function bindPinned(source: PinnedPath, target: string, isShared: b
   else await writeFile(target, '', { flag: 'wx', mode: 0o640 });
   // Without --no-canonicalize, mount(8) would turn the descriptor back into a name.
   const options = ['-n', '--no-canonicalize', '--rbind', ...(isShared ? [] : ['--make-rslave'])];
-  await runProgram(['mount', ...options, '/proc/self/fd/3', target], { descriptors: [source.descriptor] });
+  await runHostTool(['mount', ...options, '/proc/self/fd/3', target], { descriptors: [source.descriptor] });
 }
 
 /**

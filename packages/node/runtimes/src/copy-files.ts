@@ -2,7 +2,7 @@ import type { BigIntStats } from 'node:fs';
 import { lstat, stat } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import { ignoreCodes } from '@flotilla/base';
-import { runProgram } from './builtin/run-program.js';
+import { runHostTool } from './builtin/host-tools.js';
 import { PinnedPath } from './pinned/pinned-path.js';
 
 const firstPassedDescriptor = 3;
@@ -37,7 +37,7 @@ export async function copyUnchangedFiles(
     if (sources.length === 0) return [];
     const paths = sources.map((_, index) => `/proc/self/fd/${firstPassedDescriptor + index}`);
     const descriptors = sources.map(({ pinned }) => pinned.descriptor);
-    await runProgram([...cp, `--target-directory=${target}`, ...paths], { signal, descriptors });
+    await runHostTool([...cp, `--target-directory=${target}`, ...paths], { signal, descriptors });
 
     const checks = sources.map(async ({ file: { key }, pinned }, index) => {
       const path = join(target, String(firstPassedDescriptor + index));

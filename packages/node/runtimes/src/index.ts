@@ -27,7 +27,6 @@ export {
   type FileSystemFacts,
   nfsSource,
   pinSubPath,
-  runBounded,
   VolumeNotResponding,
   volumeAccess,
 } from './volumes.js';

@@ -1,10 +1,6 @@
-import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
-import { promisify } from 'node:util';
-import { runBounded, TimedOut } from './bounded-program.js';
-import { volumeTimeoutMs } from './limits.js';
-
-const run = promisify(execFile);
+import { ProgramTimedOut, runProgram } from '@flotilla/system';
+import { programTimeoutMs, volumeTimeoutMs } from './limits.js';
 
 /** Selected fields of a line of /proc/self/mountinfo. */
 export interface MountPoint {
@@ -74,10 +70,10 @@ export async function unmountBelow(folder: string): Promise<void> {
 async function unmount(path: string, { isLazy }: { readonly isLazy: boolean }): Promise<void> {
   const command = ['umount', '--no-canonicalize', '--internal-only', ...(isLazy ? ['--lazy'] : []), path];
   try {
-    await runBounded(command, { timeoutMs: volumeTimeoutMs });
+    await runProgram(command, { timeoutMs: volumeTimeoutMs, killsChildren: true });
   } catch (error) {
     // The kernel detaches a mount before it waits for the last writes, so the caller's next look at the table decides.
-    if (error instanceof TimedOut) return;
+    if (error instanceof ProgramTimedOut) return;
     // A process that waits for a hung file system keeps it busy, and may be impossible to kill.
     if (isLazy || !(await isHung(path))) throw error;
     await unmount(path, { isLazy: true });
@@ -85,22 +81,24 @@ async function unmount(path: string, { isLazy }: { readonly isLazy: boolean }): 
 }
 
 async function isHung(path: string): Promise<boolean> {
-  const [probe] = await Promise.allSettled([runBounded(['stat', '-f', '--', path], { timeoutMs: volumeTimeoutMs })]);
-  return probe.status === 'rejected' && probe.reason instanceof TimedOut;
+  const [probe] = await Promise.allSettled([
+    runProgram(['stat', '-f', '--', path], { timeoutMs: volumeTimeoutMs, killsChildren: true }),
+  ]);
+  return probe.status === 'rejected' && probe.reason instanceof ProgramTimedOut;
 }
 
 async function setPropagation(path: string, mode: 'rprivate' | 'shared'): Promise<void> {
-  await runBounded(['mount', '--no-canonicalize', `--make-${mode}`, path], { timeoutMs: volumeTimeoutMs });
+  await runProgram(['mount', '--no-canonicalize', `--make-${mode}`, path], { timeoutMs: volumeTimeoutMs, killsChildren: true });
 }
 
 /** @throws Error with the message of mount(8) */
 export async function mountTmpfs(folder: string, options: string): Promise<void> {
-  await run('mount', ['-t', 'tmpfs', '-o', options, 'tmpfs', folder]);
+  await runProgram(['mount', '-t', 'tmpfs', '-o', options, 'tmpfs', folder], { timeoutMs: programTimeoutMs });
 }
 
 /** @throws Error with the message of mount(8) */
 export async function mountHugetlbfs(folder: string, options: string): Promise<void> {
-  await run('mount', ['-t', 'hugetlbfs', '-o', options, 'nodev', folder]);
+  await runProgram(['mount', '-t', 'hugetlbfs', '-o', options, 'nodev', folder], { timeoutMs: programTimeoutMs });
 }
 
 /**

@@ -1,5 +1,4 @@
 // What the kubelet needs to work on volumes that may hang.
-export { runBounded } from './bounded-program.js';
 export { applyFsGroup } from './pinned/ownership.js';
 export { pinSubPath } from './pinned/sub-path.js';
 export { nfsSource } from './volume-access/mount-nfs.js';

@@ -178,7 +178,8 @@ test('a refused taker leaves no descriptor open', async (t) => {
 });
 
 function uninstallFlock(t: TestContext): void {
-  mockBuiltin(t, childProcess, 'spawnSync', () => ({ status: null, stderr: null, error: new Error('spawnSync flock ENOENT') }));
+  const { spawn } = childProcess;
+  mockBuiltin(t, childProcess, 'spawn', () => spawn('no-such-program'));
 }
 
 test('without flock, the error names its package', async (t) => {

@@ -1,10 +1,9 @@
-import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { closeSync, constants, fstatSync, ftruncateSync, lstatSync, openSync, readFileSync, rmSync, writeSync } from 'node:fs';
+import { closeSync, constants, fstatSync, ftruncateSync, openSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Clock, errorMessage, NotYet, waitFor } from '@flotilla/base';
 import { ConfigError, systemClock } from '@flotilla/process';
-import { isDiskFull } from '@flotilla/system';
+import { FileLockError, isDiskFull, tryLockFile } from '@flotilla/system';
 import { runtimeDirectory, type StateDir } from './state-dir.js';
 
 const pollDelayMs = 200;
@@ -24,8 +23,8 @@ export interface LockRequest {
 /**
  * Takes an exclusive lock among this user's processes on this machine. The lock is not reentrant.
  *
- * It is a flock(2) on a descriptor that no child inherits, so it ends with this process, however that ends. Its file is outside
- * the state directory, which `init` has yet to create and `reset` deletes.
+ * It ends with this process, however that ends. Its file is outside the state directory, which `init` has yet to create and
+ * `reset` deletes.
  * @param subject what the lock protects
  * @returns a function that releases it
  * @throws ConfigError if another process still has it after `waitMs`
@@ -41,10 +40,12 @@ export async function takeLock(
   let announced = '';
 
   const attempt = async () => {
-    const fd = tryLock(path);
+    const fd = await tryLockFile(path, openLockFile).catch((error: unknown) => {
+      throw error instanceof FileLockError ? new ConfigError(error.message) : error;
+    });
     if (typeof fd === 'number') return fd;
 
-    const rival = fd.rival || 'another command is running on this machine';
+    const rival = fd.text || 'another command is running on this machine';
     if (clock.monotonicMs() >= endMs) throw new ConfigError(`${rival}; wait until it ends`);
     if (rival !== announced) print?.(`Waiting, because ${rival}`);
     announced = rival;
@@ -83,22 +84,6 @@ export function lockPath(subject: string): string {
   return join(runtimeDirectory(), `flotilla-${process.getuid?.()}-${hash}.lock`);
 }
 
-/** @returns the locked descriptor, or what the holder has written into the file */
-function tryLock(path: string): number | { readonly rival: string } {
-  for (;;) {
-    const fd = openLockFile(path);
-    let isLocked = false;
-    try {
-      if (!flock(fd, path)) return { rival: readFileSync(fd, 'utf8') };
-      // The last holder may have deleted the file since it was opened, and a lock on a deleted file excludes nobody.
-      isLocked = lstatSync(path, { throwIfNoEntry: false })?.ino === fstatSync(fd).ino;
-      if (isLocked) return fd;
-    } finally {
-      if (!isLocked) closeSync(fd);
-    }
-  }
-}
-
 /** In /tmp, another user may have created the file or a link of its name. */
 function openLockFile(path: string): number {
   const failure = (why: string) => new ConfigError(`cannot lock ${path}: ${why}; remove the file if it exists, and try again`);
@@ -111,19 +96,6 @@ function openLockFile(path: string): number {
   if (fstatSync(fd).uid === process.getuid?.()) return fd;
   closeSync(fd);
   throw failure('it belongs to another user');
-}
-
-/** Node.js has no flock(2). The child locks the open file that it shares with this process, so the lock outlasts the child. */
-function flock(fd: number, path: string): boolean {
-  const { status, stderr, error } = spawnSync('flock', ['-n', '3'], {
-    stdio: ['ignore', 'ignore', 'pipe', fd],
-    env: { PATH: `${process.env['PATH'] ?? ''}:/usr/bin:/bin`.replace(/^:/, '') },
-    encoding: 'utf8',
-  });
-  if (error !== undefined) throw new ConfigError(`cannot lock ${path}: ${error.message}; install flock, which is in util-linux`);
-  if (status === 0) return true;
-  if (status === 1 && stderr === '') return false;
-  throw new ConfigError(`cannot lock ${path}: ${stderr.trim() || 'flock was interrupted'}; try again`);
 }
 
 function describeHolder(fd: number, holder: string): void {

@@ -1,8 +1,7 @@
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
 import type { Node } from '@flotilla/api';
 import { internalIps } from '@flotilla/api';
 import { familyOf, ofFamily, parseSubnet } from '@flotilla/base';
+import { runProgram } from '@flotilla/system';
 
 /**
  * Routes a node's pod CIDR via the node, because replies from the internet return to pods through
@@ -13,6 +12,6 @@ export async function routeToPods({ spec, status }: Node): Promise<void> {
   const podCidrs = [spec?.podCIDRs ?? spec?.podCIDR ?? []].flat().flatMap((text) => parseSubnet(text) ?? []);
   for (const cidr of podCidrs) {
     const nodeIp = ofFamily(internalIps({ status }), familyOf(cidr));
-    if (nodeIp !== undefined) await promisify(execFile)('ip', ['route', 'replace', cidr, 'via', nodeIp]);
+    if (nodeIp !== undefined) await runProgram(['ip', 'route', 'replace', cidr, 'via', nodeIp]);
   }
 }

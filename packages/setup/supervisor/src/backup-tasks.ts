@@ -1,7 +1,5 @@
-import { execFile } from 'node:child_process';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { backoffMs, type Clock, ClockSteps, errorMessage, type Logger, type Random, sleep } from '@flotilla/base';
 import {
   backupFiles,
@@ -11,7 +9,7 @@ import {
   type SavedCluster,
   type StateDir,
 } from '@flotilla/cluster';
-import { pathExists } from '@flotilla/system';
+import { noTimeout, ProgramFailed, pathExists, runProgram } from '@flotilla/system';
 import { isCheckDue, type LastCheck } from './backup-checks.js';
 
 const pollMs = 10_000;
@@ -139,12 +137,17 @@ async function runWhile(deps: Deps, task: string, isDue: () => boolean, onSucces
  * @returns whether it succeeded
  */
 async function runTask({ state, log, signal, onStatus }: Deps, task: string, failures = 0): Promise<boolean> {
-  const [executable, ...leading] = flotillaCommand;
-  const args = [...leading, 'backup', 'task', task, `--state-dir=${state.root}`, `--pki-dir=${state.pki}`];
+  const command = [...flotillaCommand, 'backup', 'task', task, `--state-dir=${state.root}`, `--pki-dir=${state.pki}`];
   try {
-    const running = promisify(execFile)(executable, args, { signal, maxBuffer: outputBytesMax });
-    onStatus?.({ task, pid: running.child.pid ?? 0, failures });
-    const { stderr } = await running;
+    const onStart = (pid: number) => onStatus?.({ task, pid, failures });
+    // A task watches its own progress, and releases its locks on SIGTERM.
+    const { stderr } = await runProgram(command, {
+      signal,
+      onStart,
+      outputBytesMax,
+      timeoutMs: noTimeout,
+      killSignal: 'SIGTERM',
+    });
     log.info({ task, output: stderr }, 'backup task finished');
     return true;
   } catch (error) {
@@ -157,8 +160,6 @@ async function runTask({ state, log, signal, onStatus }: Deps, task: string, fai
 
 /** What a failed child process has written to its standard error. */
 function outputOf(error: unknown): string {
-  if (!(error instanceof Error && 'stderr' in error)) return '';
-  return String(error.stderr)
-    .replace(/^Error: /m, '')
-    .trim();
+  if (!(error instanceof ProgramFailed)) return '';
+  return error.stderr.replace(/^Error: /m, '').trim();
 }

@@ -1,7 +1,6 @@
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
 import type { Cancel, Clock, Logger } from '@flotilla/base';
-import { flotillaCommand, type StateDir } from '@flotilla/cluster';
+import { flotillaCommand, lockWaitMs, type StateDir } from '@flotilla/cluster';
+import { runProgram } from '@flotilla/system';
 import { renewalRetryMs } from './limits.js';
 
 export interface RenewalDeps {
@@ -57,6 +56,6 @@ export function keepCertificatesValid({ clock, log, everyMs, onClockStep, isDue,
 
 /** Renews what is due, or lacks a name or address of the saved configuration. */
 export async function runRenewal({ root }: StateDir): Promise<void> {
-  const [executable, ...leading] = flotillaCommand;
-  await promisify(execFile)(executable, [...leading, 'certs', 'renew', '--state-dir', root]);
+  // It may first wait for the lock on the keys.
+  await runProgram([...flotillaCommand, 'certs', 'renew', '--state-dir', root], { timeoutMs: 2 * lockWaitMs });
 }

@@ -1,8 +1,7 @@
-import { execFile } from 'node:child_process';
 import { statSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
-import { promisify } from 'node:util';
 import { toApplicationName } from '@flotilla/deploy';
+import { runProgram } from '@flotilla/system';
 
 const gitTimeoutMs = 5_000;
 
@@ -21,6 +20,6 @@ export function applicationNameOf(filenames: readonly string[]): string | undefi
 export async function gitCommitOf([first = '-']: readonly string[]): Promise<string | undefined> {
   const cwd = isDirectory(first) ? first : dirname(first);
   const args = ['--no-optional-locks', 'describe', '--always', '--dirty', '--abbrev=12', '--exclude=*'];
-  const result = await promisify(execFile)('git', args, { cwd, timeout: gitTimeoutMs }).catch(() => undefined);
+  const result = await runProgram(['git', ...args], { cwd, timeoutMs: gitTimeoutMs }).catch(() => undefined);
   return result?.stdout.trim();
 }

@@ -1,10 +1,10 @@
 import { statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { isRecord } from '@flotilla/api';
-import { errorMessage, hasCode } from '@flotilla/base';
+import { hasCode } from '@flotilla/base';
 import { isKustomizeVersion, type Manifest, parseManifests, readManifests, type Warn } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
-import { FileTooLargeError, fileLimits, readLimited } from '@flotilla/system';
+import { FileTooLargeError, failureDetail, fileLimits, readLimited, runProgram } from '@flotilla/system';
 import { parseManifestDocuments } from '@flotilla/yaml';
 
 const fileNames: readonly string[] = ['kustomization.yaml', 'kustomization.yml', 'Kustomization'];
@@ -54,21 +54,18 @@ export async function buildKustomization(kustomization: string, warn: Warn): Pro
   for (const part of partsOf(kustomization)) readManifests(part, warn, () => {});
 
   const directory = dirname(kustomization);
-  const { runBounded } = await import('@flotilla/runtimes');
-  const output = await runBounded(['kubectl', 'kustomize', resolve(directory)], { timeoutMs: buildTimeoutMs }).catch(
-    (error: unknown) => {
-      if (hasCode(error, 'ENOENT'))
-        throw new ConfigError(`${kustomization} is a kustomization, which needs kubectl; install it, or add it to PATH`);
-      throw new ConfigError(`"kubectl kustomize ${directory}" failed: ${withoutValues(errorMessage(error))}`);
-    },
-  );
-  return parseManifests(output, kustomization, warn).map((object) => ({ object, source: kustomization }));
+  const command = ['kubectl', 'kustomize', resolve(directory)];
+  const { stdout } = await runProgram(command, { timeoutMs: buildTimeoutMs, killsChildren: true }).catch((error: unknown) => {
+    if (hasCode(error, 'ENOENT'))
+      throw new ConfigError(`${kustomization} is a kustomization, which needs kubectl; install it, or add it to PATH`);
+    throw new ConfigError(`"kubectl kustomize ${directory}" failed: ${withoutValues(failureDetail(error))}`);
+  });
+  return parseManifests(stdout, kustomization, warn).map((object) => ({ object, source: kustomization }));
 }
 
 /** Kustomize quotes a generator's literals and the text of a patch, which may be the values of a Secret. */
 function withoutValues(message: string): string {
   return message
-    .replace(/^Command failed: .*\n/, '')
     .replace(/literal sources \[.*expected key=value/s, 'a literal is not KEY=VALUE')
     .replace(/ with config: `.*`/s, '')
     .replace(/(patch from) \[.*\]/s, '$1 its text')

@@ -1,11 +1,14 @@
-import { spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { text } from 'node:stream/consumers';
-import { ConfigError } from '@flotilla/base';
+import { ConfigError, errorMessage } from '@flotilla/base';
 import { parseReference } from '@flotilla/images';
+import { failureDetail, ProgramError, ProgramFailed, runProgramSync, streamProgram } from '@flotilla/system';
 
 export const engines = ['docker', 'podman'] as const;
+
+/** Docker Desktop may first have to start its VM. */
+const inspectTimeoutMs = 120_000;
+/** Docker copies all layers to a temporary directory before it prints the first byte. */
+const saveIdleTimeoutMs = 30 * 60_000;
 
 export interface EngineImage {
   /** The qualified reference, unless the image was selected by its ID. */
@@ -26,19 +29,21 @@ export function findEngineImage(argument: string): EngineImage | undefined {
   const image = reference?.tag === 'latest' ? argument.replace(/(:latest)?$/, ':latest') : argument;
   const problems: string[] = [];
   for (const engine of engines) {
-    const { status, stderr, error } = spawnSync(engine, ['image', 'inspect', '--format={{.Id}}', image], { encoding: 'utf8' });
-    if (status === 0) return { name: reference?.name, archive: saveImage(engine, image) };
-    problems.push(error === undefined ? `${engine}: ${stderr.trim().split('\n').at(-1)}` : `${engine} is not installed`);
+    try {
+      runProgramSync([engine, 'image', 'inspect', '--format={{.Id}}', image], { timeoutMs: inspectTimeoutMs });
+      return { name: reference?.name, archive: saveImage(engine, image) };
+    } catch (error) {
+      problems.push(error instanceof ProgramFailed ? `${engine}: ${error.detail.split('\n').at(-1)}` : errorMessage(error));
+    }
   }
   throw new ConfigError(`"${argument}" is neither a file nor an image of Docker or Podman (${problems.join('; ')})`);
 }
 
 /** Streams the archive of `docker save` or `podman save`. */
 export async function* saveImage(engine: string, image: string, signal?: AbortSignal): AsyncGenerator<Buffer> {
-  const child = spawn(engine, ['save', image], { stdio: ['ignore', 'pipe', 'pipe'], signal });
-  const ended = Promise.all([text(child.stderr), once(child, 'close')]);
-  ended.catch(() => {}); // An abort rejects it before it is awaited.
-  yield* child.stdout;
-  const [errors, [code]] = await ended;
-  if (code !== 0) throw new ConfigError(`${engine} save ${image} failed: ${errors.trim()}`);
+  try {
+    yield* streamProgram([engine, 'save', image], { signal, idleTimeoutMs: saveIdleTimeoutMs, killSignal: 'SIGTERM' });
+  } catch (error) {
+    throw error instanceof ProgramError ? new ConfigError(`${engine} save ${image} failed: ${failureDetail(error)}`) : error;
+  }
 }

@@ -1,9 +1,8 @@
-import { spawnSync } from 'node:child_process';
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { hasCode } from '@flotilla/base';
+import { errorMessage, hasCode } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
-import { readUnlessMissing } from '@flotilla/system';
+import { ProgramFailed, readUnlessMissing, runProgramSync } from '@flotilla/system';
 
 export interface ScriptUser {
   readonly uid: number;
@@ -42,15 +41,17 @@ const noSuchEntry = 2;
 
 /** @throws ConfigError if the lookup fails, because a script whose default user does not exist runs as root */
 function getent(database: 'passwd' | 'group', name: string): readonly string[] | undefined {
-  const { status, signal, stdout, error } = spawnSync('getent', [database, '--', name], { encoding: 'utf8' });
-  if (status === 0) return stdout.trim().split(':');
-  if (status === noSuchEntry) return undefined;
-  if (hasCode(error, 'ENOENT')) {
-    const lines = readUnlessMissing(`/etc/${database}`).split('\n');
-    return lines.find((line) => line.startsWith(`${name}:`))?.split(':');
+  try {
+    return runProgramSync(['getent', database, '--', name]).stdout.trim().split(':');
+  } catch (error) {
+    if (error instanceof ProgramFailed && error.exitCode === noSuchEntry) return undefined;
+    if (hasCode(error, 'ENOENT')) {
+      const lines = readUnlessMissing(`/etc/${database}`).split('\n');
+      return lines.find((line) => line.startsWith(`${name}:`))?.split(':');
+    }
+    const reason = error instanceof ProgramFailed ? `getent exited with ${error.signal ?? error.exitCode}` : errorMessage(error);
+    throw new ConfigError(`cannot look up "${name}": ${reason}; check that "getent ${database}" works`);
   }
-  const reason = error?.message ?? `getent exited with ${signal ?? status}`;
-  throw new ConfigError(`cannot look up "${name}": ${reason}; check that "getent ${database}" works`);
 }
 
 /**

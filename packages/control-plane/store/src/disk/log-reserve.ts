@@ -1,8 +1,7 @@
-import { execFile } from 'node:child_process';
 import { stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { errorMessage, ignoreCodes, type Logger } from '@flotilla/base';
+import { runProgram } from '@flotilla/system';
 import { logReserve, reserveFileBytes } from '../limits.js';
 
 export interface LogReserveOptions {
@@ -54,7 +53,7 @@ export class LogReserve {
 
   /** Node.js has no fallocate(2). With `--keep-size`, the call changes neither the file's size nor its contents. */
   async #allocate(path: string, endBytes: number): Promise<void> {
-    await promisify(execFile)('fallocate', ['--keep-size', `--length=${endBytes}`, path]).catch((error: unknown) =>
+    await runProgram(['fallocate', '--keep-size', `--length=${endBytes}`, path]).catch((error: unknown) =>
       this.#options.log.debug({ error: errorMessage(error) }, 'fallocate failed'),
     );
   }

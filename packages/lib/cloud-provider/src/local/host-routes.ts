@@ -1,8 +1,6 @@
-import { execFile } from 'node:child_process';
 import { networkInterfaces } from 'node:os';
-import { promisify } from 'node:util';
 import { familyOf, hostCidr, type IpFamily, ipOf, type Subnet, subnetOf, type TrustedList } from '@flotilla/base';
-import { hostCommandLimit, ignoreWithoutIpv6 } from '@flotilla/system';
+import { ignoreWithoutIpv6, runProgram } from '@flotilla/system';
 import type { Route, Routes } from '../provider.js';
 
 /**
@@ -13,7 +11,7 @@ const protocol = ['proto', '71'] as const;
 const metric = ['metric', '1000'] as const;
 
 async function ipRoute<const Args extends readonly string[]>(family: IpFamily, ...args: TrustedList<Args>): Promise<string> {
-  return (await promisify(execFile)('ip', [family === 'IPv4' ? '-4' : '-6', '-j', 'route', ...args], hostCommandLimit)).stdout;
+  return (await runProgram(['ip', family === 'IPv4' ? '-4' : '-6', '-j', 'route', ...args])).stdout;
 }
 
 /**

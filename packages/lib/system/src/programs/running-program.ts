@@ -8,7 +8,9 @@ export interface ProgramOptions {
   /** Replaces the environment of this process. */
   readonly env?: NodeJS.ProcessEnv | undefined;
   /** The standard input, which is otherwise empty. If an iterable throws, the program is killed and never sees the end. */
-  readonly input?: string | Uint8Array | AsyncIterable<Uint8Array> | undefined;
+  readonly input?: string | Uint8Array | AsyncIterable<Uint8Array> | Iterable<Uint8Array> | undefined;
+  /** Otherwise a program fails if it exits before it has taken all of an iterable. */
+  readonly allowsUnreadInput?: boolean;
   /** Open file descriptors that the program inherits as descriptors 3, 4 and so on. */
   readonly descriptors?: readonly number[] | undefined;
   /** Kills the program. The call then rejects with the signal's reason. */
@@ -17,6 +19,7 @@ export interface ProgramOptions {
   readonly killsChildren?: boolean;
   /** The default is SIGKILL. */
   readonly killSignal?: NodeJS.Signals;
+  readonly onStart?: (pid: number) => void;
   readonly clock?: Pick<Clock, 'after'>;
 }
 
@@ -79,6 +82,7 @@ export class RunningProgram {
       this.#stopWatching();
       this.#result.resolve({ exitCode, signal: ending });
     });
+    options.onStart?.(this.#child.pid);
   }
 
   /** Resolves when the program has exited and its output has been read. Rejects as soon as it is killed. */
@@ -100,7 +104,7 @@ export class RunningProgram {
     const { killsChildren, killSignal = 'SIGKILL' } = this.#options;
     if (killsChildren) killGroup(this.#child, killSignal);
     else if (this.#child.pid !== undefined) this.#child.kill(killSignal);
-    this.#child.unref();
+    if (killSignal === 'SIGKILL') this.#child.unref();
     for (const stream of this.#child.stdio ?? []) stream?.destroy();
   }
 
@@ -132,7 +136,7 @@ export class RunningProgram {
     for await (const chunk of input) {
       waitForSource[Symbol.dispose]();
       const error = await new Promise((resolve) => stdin.write(chunk, resolve));
-      if (error) return false;
+      if (error) return this.#options.allowsUnreadInput === true;
       waitForSource = this.excuse();
     }
     waitForSource[Symbol.dispose]();

@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { errorMessage, type Logger } from '@flotilla/base';
 import { readLimitedAsync } from '@flotilla/system';
 import { parseReference } from '../reference.js';
+import { parseSecretJson, runCredentialProgram } from './credential-program.js';
 import type { Credentials } from './credentials.js';
 import { credentialsFor } from './keyring.js';
-import { parseSecretJson, runCredentialProgram } from './run-program.js';
 
 interface DockerConfig {
   readonly auths: object;

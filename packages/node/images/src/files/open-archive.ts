@@ -1,8 +1,8 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
+import { ProgramFailed, streamProgram } from '@flotilla/system';
 import { ImageError, withContext } from '../image-error.js';
+import { tarIdleTimeoutMs } from '../limits.js';
 
 /**
  * Streams an archive file, or a directory as a tar archive.
@@ -11,13 +11,11 @@ import { ImageError, withContext } from '../image-error.js';
 export async function* openArchive(path: string): AsyncIterable<Buffer> {
   try {
     if (!(await stat(path)).isDirectory()) return yield* createReadStream(path);
-    const tar = spawn('tar', ['--create', '--file=-', '.'], { cwd: path, stdio: ['ignore', 'pipe', 'inherit'] });
-    await once(tar, 'spawn');
-    const closed = once(tar, 'close');
-    yield* tar.stdout;
-    const [code] = await closed;
-    if (code !== 0) throw new ImageError('DataLoss', `tar exited with ${code}`);
+    yield* streamProgram(['tar', '--create', '--file=-', '.'], { cwd: path, idleTimeoutMs: tarIdleTimeoutMs });
   } catch (error) {
-    throw withContext(`failed to load ${path}`, error);
+    throw withContext(
+      `failed to load ${path}`,
+      error instanceof ProgramFailed ? new ImageError('DataLoss', error.detail) : error,
+    );
   }
 }

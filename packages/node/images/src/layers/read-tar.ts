@@ -39,6 +39,7 @@ export async function* readTar(archive: AsyncIterable<Buffer>): AsyncIterable<Re
   let readBytes = 0;
   let neededBytes = 0;
   let entries = 0;
+  let hasEnded = false;
 
   async function* padded(): AsyncIterable<Buffer> {
     try {
@@ -50,6 +51,7 @@ export async function* readTar(archive: AsyncIterable<Buffer>): AsyncIterable<Re
       sourceError = error;
       throw error;
     }
+    hasEnded = true;
     yield tarPadding(readBytes); // Add the final block padding, which some image builders omit.
   }
 
@@ -57,8 +59,9 @@ export async function* readTar(archive: AsyncIterable<Buffer>): AsyncIterable<Re
     try {
       yield* items;
     } catch (error) {
-      // The parser's errors have no codes.
-      throw sourceError ?? damaged(/end of data/.test(errorMessage(error)) ? 'unexpected EOF' : 'invalid tar header');
+      // The parser's errors have no codes, and an entry that is read after the parser has failed gets none of its message.
+      const isCutShort = (hasEnded && readBytes < neededBytes) || /end of data/.test(errorMessage(error));
+      throw sourceError ?? damaged(isCutShort ? 'unexpected EOF' : 'invalid tar header');
     }
   }
 

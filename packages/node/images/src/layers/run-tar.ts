@@ -1,11 +1,7 @@
-import { spawn } from 'node:child_process';
-import { pipeline } from 'node:stream/promises';
-import { requireStdio } from '@flotilla/system';
+import { followProgram, ProgramFailed, ProgramTimedOut } from '@flotilla/system';
 import { ImageError } from '../image-error.js';
-import { stderrCharsMax } from '../limits.js';
+import { stderrCharsMax, tarIdleTimeoutMs } from '../limits.js';
 import type { FilePrivileges } from './user-namespace.js';
-
-const unreadCodes = new Set(['EPIPE', 'ECONNRESET', 'ERR_STREAM_PREMATURE_CLOSE']);
 
 /**
  * Unpacks a trusted archive with the host's GNU tar, because Node.js cannot create device nodes,
@@ -32,38 +28,18 @@ export async function runTar(
   ];
 
   // The umask sets the mode of directories that the archive does not list.
-  const child = requireStdio(
-    spawn('/bin/sh', ['-c', 'umask 022 && exec tar "$@"', 'tar', ...args], {
-      stdio: ['pipe', 'ignore', 'pipe'],
-      env: { ...process.env, LC_ALL: 'C', TAR_OPTIONS: '' },
-    }),
-  );
-
-  let said = '';
-  child.stderr.setEncoding('utf8').on('data', (text: string) => {
-    if (said.length < stderrCharsMax) said += text;
+  const command = ['/bin/sh', '-c', 'umask 022 && exec tar "$@"', 'tar', ...args];
+  const env = { ...process.env, LC_ALL: 'C', TAR_OPTIONS: '' };
+  await followProgram(command, { input: archive, env, signal, idleTimeoutMs: tarIdleTimeoutMs }).catch((error: unknown) => {
+    if (error instanceof ProgramFailed) throw explain(error.stderr.trim(), error.exitCode);
+    if (error instanceof ProgramTimedOut)
+      throw new ImageError('Unavailable', `tar made no progress for ${error.waitedMs / 1_000} s; check the disk of ${folder}`);
+    throw error;
   });
-  const ended = new Promise<number | null>((resolve, reject) => {
-    child.once('error', reject);
-    child.once('close', resolve);
-  });
-  const fed = pipeline(archive, child.stdin, signal === undefined ? {} : { signal }).then(
-    () => undefined,
-    (error: unknown) => {
-      child.kill(); // Kill tar, so that it does not treat the truncated input as complete.
-      return { error };
-    },
-  );
-
-  const [failure, exitCode] = await Promise.all([fed, ended]);
-  // When tar fails, it stops reading. Report its message instead of the resulting pipe error.
-  const isUnread = unreadCodes.has((failure?.error as NodeJS.ErrnoException | undefined)?.code ?? '');
-  if (failure !== undefined && !(isUnread && said !== '')) throw failure.error;
-  if (exitCode !== 0) throw explain(said.trim(), exitCode);
 }
 
 function explain(said: string, exitCode: number | null): ImageError {
-  const first = said.split('\n').find((line) => line !== '') ?? `tar exited with ${exitCode}`;
+  const first = said.split('\n', 1)[0]?.slice(0, stderrCharsMax) || `tar exited with ${exitCode}`;
   if (/No space left on device|Disk quota exceeded/.test(said)) return new ImageError('ResourceExhausted', first);
   if (/Cannot change ownership to uid \d+, gid \d+: Invalid argument/.test(said)) {
     return new ImageError(

@@ -1,9 +1,12 @@
-import { execFile } from 'node:child_process';
 import { access, readdir } from 'node:fs/promises';
 import { dirname, join, normalize } from 'node:path';
+import { hasCode } from '@flotilla/base';
+import { ProgramFailed, runProgram } from '@flotilla/system';
 
 /** Libraries that glibc loads on the first name lookup, so `ldd` does not list them. */
 const lookupLibraries = ['libnss_files.so.2', 'libnss_dns.so.2', 'libresolv.so.2'];
+/** ldd starts several processes for each program, which is slow on a busy or emulated machine. */
+const lddTimeoutMs = 300_000;
 
 /**
  * Lists the shared libraries and the dynamic loader that the programs need, using `ldd`.
@@ -37,11 +40,12 @@ export function externalBuiltins(defines: readonly string[]): string[] {
  * Ignores the exit status: ldd fails if one program is static, but still lists the others. A host with only static programs has no ldd.
  * @throws if ldd was killed or could not start, so that no image is stored without its libraries
  */
-function ldd(programs: readonly string[]): Promise<string> {
-  return new Promise((resolve, reject) => {
-    execFile('ldd', programs, { env: { ...process.env, LC_ALL: 'C' } }, (error, stdout) => {
-      if (error === null || typeof error.code === 'number' || error.code === 'ENOENT') resolve(stdout);
-      else reject(error);
-    });
-  });
+async function ldd(programs: readonly string[]): Promise<string> {
+  try {
+    return (await runProgram(['ldd', ...programs], { env: { ...process.env, LC_ALL: 'C' }, timeoutMs: lddTimeoutMs })).stdout;
+  } catch (error) {
+    if (error instanceof ProgramFailed && error.exitCode !== null) return error.stdout;
+    if (hasCode(error, 'ENOENT')) return '';
+    throw error;
+  }
 }

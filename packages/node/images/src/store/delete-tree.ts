@@ -1,7 +1,6 @@
-import { execFile } from 'node:child_process';
 import { rmdir } from 'node:fs/promises';
-import { promisify } from 'node:util';
 import { hasCode } from '@flotilla/base';
+import { noTimeout, runProgram } from '@flotilla/system';
 
 /**
  * Deletes a directory tree, if it exists. Node.js' own `rm` queues a request for every file at once, and each other use of
@@ -11,6 +10,6 @@ export async function deleteTree(root: string): Promise<void> {
   try {
     await rmdir(root); // Most are missing or empty, and need no program.
   } catch (error) {
-    if (!hasCode(error, 'ENOENT')) await promisify(execFile)('rm', ['-rf', '--', root]);
+    if (!hasCode(error, 'ENOENT')) await runProgram(['rm', '-rf', '--', root], { timeoutMs: noTimeout });
   }
 }

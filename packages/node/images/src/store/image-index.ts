@@ -9,13 +9,13 @@ import { orphanAgeMsMin, parallelLayersMax } from '../limits.js';
 import { parseConfiguration } from '../manifest.js';
 import type { NewImage, NewLayer } from '../new-image.js';
 import type { RequireRoom } from '../room.js';
-import { withLock } from './file-lock.js';
 import { ImageRecords } from './image-records.js';
 import { inParallel } from './in-parallel.js';
 import { ImagesInUse } from './in-use.js';
 import { inheritedDirectories } from './inherited-directories.js';
 import { LayerDirectories, layerName } from './layer-directories.js';
 import { PullRecords } from './pull-records.js';
+import { withLock } from './with-lock.js';
 
 export interface RemovedImage {
   /** The names that were removed. */
@@ -58,7 +58,6 @@ export class ImageIndex {
   /** Serializes the pulls of an image name, also across processes. */
   withPullLock<T>(name: string, signal: AbortSignal | undefined, pull: () => Promise<T>): Promise<T> {
     const path = join(this.#dir, 'locks', `pull-${digestOf(Buffer.from(name))}`);
-    // Once the file is deleted, a new pull can run beside one that was waiting. That costs only a request: layers have their own locks.
     return withLock(path, signal, () => pull().finally(() => rm(path, { force: true })));
   }
 

@@ -3,9 +3,9 @@ import { chmod, mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ignoreCodes } from '@flotilla/base';
 import { deleteTree } from './delete-tree.js';
-import { withLock, withLockIfFree } from './file-lock.js';
 import { readJson, writeJson } from './json-files.js';
 import { syncTree } from './sync-tree.js';
+import { withLock, withLockIfFree } from './with-lock.js';
 
 /** The metadata of an unpacked layer. */
 interface LayerRecord {

@@ -1,9 +1,7 @@
-import { execFile } from 'node:child_process';
 import { readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { promisify } from 'node:util';
 import { ignoreCodes } from '@flotilla/base';
-import { syncPaths } from '@flotilla/system';
+import { noTimeout, runProgram, syncPaths } from '@flotilla/system';
 
 const singleSyncsMax = 200;
 
@@ -20,7 +18,7 @@ export async function syncTree(root: string): Promise<void> {
       () => true,
       () => false,
     ));
-  if (!isSynced) await promisify(execFile)('sync', ['-f', '--', root]);
+  if (!isSynced) await runProgram(['sync', '-f', '--', root], { timeoutMs: noTimeout });
 }
 
 async function listSmallTree(root: string): Promise<readonly string[] | undefined> {

@@ -1,8 +1,7 @@
-import { text } from 'node:stream/consumers';
 import { volumeAccess } from '@flotilla/runtimes';
 import { listingAttemptsMax, pathBytesMax, pooledPathBytesMax } from './limits.js';
-import { startProgram } from './programs.js';
 import { stampOf } from './tar-index.js';
+import { findInVolume } from './volume-tools.js';
 
 /** One state of a regular file. Paths are relative to the volume, and Latin-1 strings, so that they can hold any bytes. */
 export interface FileVersion {
@@ -35,12 +34,6 @@ interface Listing {
 export const versionKey = /^\d+-\d+-\d+$/;
 const recordFormat = '%y %D %i %C@ %T@ %s %b %n %P\\0';
 const record = /^(\w) (\d+) (\d+) (-?\d+)\.(\d{9})\d* (-?\d+)\.(\d{9})\d* (\d+) (\d+) (\d+) (.*)$/s;
-/**
- * An entry has vanished or been replaced, or is unreadable, which tar reports too. find then continues, but exits with the same
- * code as when it gives up.
- */
-const skippedEntry =
-  /^find: '.*': (?:No such file or directory|Not a directory|Too many levels of symbolic links|Permission denied)$/;
 /** tar reads exclusions line by line, and trims them. */
 const cannotBeExcluded = /\n|[ \t\v\f\r]$/;
 
@@ -60,12 +53,15 @@ export async function listEntries(directory: string, signal: AbortSignal): Promi
 export async function namesVersion(directory: string, signal: AbortSignal): Promise<string> {
   const { dev } = await volumeAccess.run(directory, 'stat', directory);
   const command = ['find', '-H', directory, '-xdev', '-type', 'd', '-printf', '%D %i %C@\\n'];
-  const find = startProgram(command, signal, { harmless: skippedEntry });
-  const lines = (await text(find.stdout)).split('\n');
-  const failure = await find.failure;
+  const pieces: string[] = [];
+  const failure = await findInVolume(command, signal, (piece) => pieces.push(piece));
   signal.throwIfAborted();
   if (failure !== undefined) throw new Error(`the volume cannot be listed (${failure})`);
-  return lines.filter((line) => line.startsWith(`${dev} `)).join();
+  return pieces
+    .join('')
+    .split('\n')
+    .filter((line) => line.startsWith(`${dev} `))
+    .join();
 }
 
 /** The parts of a listing to keep in memory. */
@@ -88,13 +84,12 @@ async function runFind(directory: string, wanted: Wanted, signal: AbortSignal) {
   const ownDevice = String((await volumeAccess.run(directory, 'stat', directory)).dev);
   const tooLong = ['-path', `${'?'.repeat(Buffer.byteLength(directory) + pathBytesMax)}*`, '-prune'];
   const command = ['find', '-H', directory, '-xdev', ...tooLong, '-o', '-printf', recordFormat];
-  const find = startProgram(command, signal, { harmless: skippedEntry });
 
   const files = new Map<string, FileVersion & { readonly links: number }>();
   const entries = new Map<string, Entry>();
   let unfinished = '';
   let formatError: string | undefined;
-  for await (const chunk of find.stdout.setEncoding('latin1')) {
+  const findError = await findInVolume(command, signal, (chunk) => {
     const lines = `${unfinished}${chunk}`.split('\0');
     unfinished = lines.pop() ?? '';
     for (const line of lines) {
@@ -116,9 +111,9 @@ async function runFind(directory: string, wanted: Wanted, signal: AbortSignal) {
       files.set(key, file);
       file.paths.push(path);
     }
-  }
+  });
 
-  const failure = (await find.failure) ?? formatError;
+  const failure = findError ?? formatError;
   return { files: [...files.values()].filter(({ paths, links }) => paths.length === links), entries, failure };
 }
 

@@ -5,9 +5,9 @@ import { blankNames } from '../volumes/volume-content.js';
 import { type ClaimMount, isEnding, mountsOf, usableDirectory, writableMountOf } from './claim-mounts.js';
 import { commitWaitMs, harmlessStallMs, transferStallMs } from './limits.js';
 import type { VolumeBackupDeps } from './node-volumes.js';
-import { runProgram } from './programs.js';
 import { type Tar, unpackVolume } from './tar.js';
 import { unlessSlow } from './volume-restores.js';
+import { runOnVolume } from './volume-tools.js';
 
 interface Fill {
   readonly mount: ClaimMount;
@@ -55,7 +55,7 @@ export class MountFills {
     const find = ['env', `--chdir=${directory}`, 'find', '.', '-xdev', '-mindepth', '1', ...kept, '-delete'];
     const signal = AbortSignal.timeout(commitWaitMs);
     try {
-      await runProgram([...launcher, ...find], signal);
+      await runOnVolume([...launcher, ...find], signal);
       return true;
     } catch (error) {
       if (signal.aborted) return false;
@@ -131,6 +131,6 @@ async function finish({ mount, tar, hash }: Fill, sha256: string): Promise<reado
   const { failure, messages } = await tar.ended;
   if (hash.digest('hex') !== sha256) throw new Error('the uploaded archive has the wrong checksum');
   if (failure !== undefined) throw failure;
-  await runProgram(['sync', '--file-system', mount.path], AbortSignal.timeout(harmlessStallMs));
+  await runOnVolume(['sync', '--file-system', mount.path], AbortSignal.timeout(harmlessStallMs));
   return messages;
 }

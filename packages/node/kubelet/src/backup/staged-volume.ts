@@ -12,8 +12,8 @@ import { bytesOf, type FileVersion, listFiles, namesVersion } from './file-listi
 import { FilePool, type Link, linkFiles, linksOf } from './file-pool.js';
 import { captureAttemptsMax, precopyMin, precopyPassesMax, settleMs } from './limits.js';
 import { LiveVolume, unpausedWriter } from './live-volume.js';
-import { runProgram } from './programs.js';
 import { packVolume, type Tar, type TarResult, unpackVolume } from './tar.js';
+import { runOnVolume } from './volume-tools.js';
 
 /**
  * ext2 to ext4, XFS, btrfs and F2FS update a file's ctime when a mapped page that is clean is written. tmpfs does not, and
@@ -88,7 +88,7 @@ export class StagedVolume {
 
   /** Writes dirty pages to the disk. That write-protects mapped pages, so that their next change updates the ctime. */
   flush(): Promise<void> {
-    return runProgram(['sync', '--file-system', this.#volume], this.#deps.signal);
+    return runOnVolume(['sync', '--file-system', this.#volume], this.#deps.signal);
   }
 
   /** What copies of these files would occupy. */

@@ -1,12 +1,10 @@
-import { execFile } from 'node:child_process';
 import { createHash, type Hash } from 'node:crypto';
 import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { promisify } from 'node:util';
 import { noSpace, type RestoredVolume, runningMarginShare, type VolumeUploadOptions } from '@flotilla/api';
 import { type Cancel, type Clock, ignoreCodes, type Logger, sleep } from '@flotilla/base';
 import { removeTree } from '@flotilla/runtimes';
-import { pathExists, receiptOf, refuseMissingVolumesDisk, syncPaths } from '@flotilla/system';
+import { noTimeout, pathExists, receiptOf, refuseMissingVolumesDisk, runProgram, syncPaths } from '@flotilla/system';
 import type { Threshold } from '../configuration/eviction-thresholds.js';
 import { requireRoom } from '../disk-room.js';
 import type { ClaimedVolumes } from '../volumes/claims.js';
@@ -194,7 +192,7 @@ export class VolumeRestores {
     await mkdir(dirname(receipt), { recursive: true, mode: 0o700 });
     await writeFile(receipt, [expectedSha256, ...changes].join('\n'));
     await mkdir(dirname(volume), { recursive: true });
-    await promisify(execFile)('sync', ['--file-system', receipt, dirname(staging)]);
+    await runProgram(['sync', '--file-system', receipt, dirname(staging)], { timeoutMs: noTimeout });
     await rename(staging, volume);
     await syncPaths([dirname(volume)]);
     await removeTree(replaced);

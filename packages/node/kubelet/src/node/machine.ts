@@ -1,7 +1,6 @@
-import { execFileSync } from 'node:child_process';
 import { statfs } from 'node:fs/promises';
 import { availableParallelism, networkInterfaces, release, totalmem } from 'node:os';
-import { readIfPossible } from '@flotilla/system';
+import { readIfPossible, runProgramSync } from '@flotilla/system';
 import { swapCapacityBytes } from '../pod-model/swap.js';
 import { readHugePages } from './huge-pages.js';
 
@@ -87,7 +86,7 @@ export function defaultAddress(): string | undefined {
  * @throws Error with the output of `ip`
  */
 export function addLocalRoute(cidr: string): void {
-  execFileSync('ip', ['route', 'replace', 'local', cidr, 'dev', 'lo'], { stdio: ['ignore', 'ignore', 'pipe'], encoding: 'utf8' });
+  runProgramSync(['ip', 'route', 'replace', 'local', cidr, 'dev', 'lo']);
 }
 
 function readText(path: string): string {

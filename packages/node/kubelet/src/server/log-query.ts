@@ -1,10 +1,9 @@
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough, type Readable } from 'node:stream';
 import { errorMessage } from '@flotilla/base';
-import { requireStdio } from '@flotilla/system';
+import { noTimeout, streamProgram } from '@flotilla/system';
 import { HttpError } from './http-error.js';
 
 /** Limits on a node log query (`/logs/?query=…`), with the same values as in Kubernetes. */
@@ -74,16 +73,29 @@ function filtersOf(parameters: URLSearchParams): readonly string[] {
  * @throws HttpError 500 if it cannot be started
  */
 export async function readJournal(journalArguments: readonly string[]): Promise<Readable> {
-  const child = requireStdio(spawn('journalctl', journalArguments, { stdio: ['ignore', 'pipe', 'pipe'], timeout: timeoutMs }));
-  await once(child, 'spawn').catch((error: unknown) => {
-    throw new HttpError(500, `failed to run journalctl: ${errorMessage(error)}; query a file instead`);
+  const closed = new AbortController();
+  const signal = AbortSignal.any([closed.signal, AbortSignal.timeout(timeoutMs)]);
+  const output = new PassThrough().once('close', () => closed.abort());
+  const started = Promise.withResolvers<unknown>();
+  const onLine = (line: string) => output.write(`${line}\n`);
+  const chunks = streamProgram(['journalctl', ...journalArguments], {
+    signal,
+    idleTimeoutMs: noTimeout,
+    onLine,
+    onStart: started.resolve,
   });
-  const output = new PassThrough();
-  for (const stream of [child.stdout, child.stderr]) stream.pipe(output, { end: false });
-  child.once('close', () => output.end());
-  output.once('close', () => {
-    child.kill();
-    for (const stream of [child.stdout, child.stderr]) stream.destroy();
-  });
+
+  const copy = async (): Promise<void> => {
+    try {
+      for await (const chunk of chunks) if (!output.write(chunk)) await once(output, 'drain', { signal });
+    } catch (error) {
+      started.reject(new HttpError(500, `failed to run journalctl: ${errorMessage(error)}; query a file instead`));
+      if (signal.aborted)
+        onLine(`\n[incomplete: the query took over ${timeoutMs / 1_000} s; limit it with sinceTime or tailLines]`);
+    }
+    output.end();
+  };
+  void copy();
+  await started.promise;
   return output;
 }

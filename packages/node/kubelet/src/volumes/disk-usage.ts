@@ -1,12 +1,9 @@
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
 import { sleep } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
 import type { ContainerStats, DiskUsage } from '@flotilla/runtimes';
 import { VolumeNotResponding, volumeAccess } from '@flotilla/runtimes';
+import { noTimeout, ProgramFailed, runProgram } from '@flotilla/system';
 import { measuredVolumeProbeMs } from '../limits.js';
-
-const run = promisify(execFile);
 
 export const noDiskUsage: DiskUsage = { bytes: 0, files: 0 };
 
@@ -46,13 +43,10 @@ async function count(unit: string, folder: string): Promise<number> {
   if (await probe()) keepProbing().catch((error: unknown) => aborter.abort(error));
 
   try {
-    const { stdout } = await run('du', ['--summarize', '--one-file-system', unit, folder], {
-      signal,
-      killSignal: 'SIGKILL',
-    }).catch((error: { readonly code?: unknown; readonly stdout: string }) => {
-      signal.throwIfAborted();
+    const command = ['du', '--summarize', '--one-file-system', unit, folder];
+    const { stdout } = await runProgram(command, { signal, timeoutMs: noTimeout }).catch((error: unknown) => {
       // du exits with 1 if files vanish during the scan, but prints a total.
-      if (error.code === 1) return error;
+      if (error instanceof ProgramFailed && error.exitCode === 1) return error;
       throw error;
     });
     return Number.parseInt(stdout, 10) || 0;

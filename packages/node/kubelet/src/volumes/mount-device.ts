@@ -1,9 +1,8 @@
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
-import { runBounded } from '@flotilla/runtimes';
+import { noTimeout, ProgramFailed, runProgram } from '@flotilla/system';
 import { bindTimeoutMs } from '../limits.js';
 
-const run = promisify(execFile);
+/** Formatting, checking and replaying a journal take as long as the device is large, and must not be interrupted. */
+const run = (program: string, args: readonly string[]) => runProgram([program, ...args], { timeoutMs: noTimeout });
 
 /** The exit code of blkid(8) when it finds no signature on a device. */
 const nothingFound = 2;
@@ -34,7 +33,10 @@ export async function mountDevice(device: string, folder: string, fsType: string
  * @throws Error with the output of mount(8)
  */
 export async function mountDirectory(source: string, target: string, options: readonly string[]): Promise<void> {
-  await runBounded(['mount', '-o', ['bind', ...options].join(','), '--', source, target], { timeoutMs: bindTimeoutMs });
+  await runProgram(['mount', '-o', ['bind', ...options].join(','), '--', source, target], {
+    timeoutMs: bindTimeoutMs,
+    killsChildren: true,
+  });
 }
 
 async function isEmpty(device: string): Promise<boolean> {
@@ -58,6 +60,6 @@ async function repair(device: string): Promise<void> {
   });
 }
 
-function exitCodeOf(error: unknown): unknown {
-  return error instanceof Error && 'code' in error ? error.code : undefined;
+function exitCodeOf(error: unknown): number | null | undefined {
+  return error instanceof ProgramFailed ? error.exitCode : undefined;
 }

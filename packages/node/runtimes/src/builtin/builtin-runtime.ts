@@ -49,6 +49,7 @@ import {
 } from '../runtime.js';
 import { detachMounts, detachUnrecorded, engineOf, prepareParent, releaseBundle } from './engines.js';
 import { HostPorts } from './host-ports.js';
+import { programEnvironment } from './host-tools.js';
 import { ImageUse } from './image-gc.js';
 import { LogKeeperProcess } from './keeper-process.js';
 import { connectLocalhost } from './localhost.js';
@@ -70,7 +71,6 @@ import {
 } from './pod-sandbox.js';
 import { createBundle, sharesPids } from './prepare/create-bundle.js';
 import { stopSignalOf } from './prepare/stop-signal.js';
-import { programEnvironment } from './run-program.js';
 import { startNamespaceHolder } from './sandbox-holder.js';
 import { statsOf } from './stats.js';
 

@@ -8,7 +8,7 @@ import { after, test } from 'node:test';
 import { privileged, program, requires } from '@flotilla/testing';
 import { copyCommand, parentShell } from './coreutils.js';
 import { findTools } from './fallback/tools.js';
-import { runProgram } from './run-program.js';
+import { runHostTool } from './host-tools.js';
 import { tryContainer } from './try-container.js';
 
 const dir = mkdtempSync(join(tmpdir(), 'flotilla-coreutils-'));
@@ -23,7 +23,7 @@ test('a container starts without GNU env', requires(privileged, program('runc', 
 
 test("without GNU env, a container's parent passes on no ignored signal", requires(program('bash')), async () => {
   const { shell, exec } = await parentShell();
-  const output = await runProgram([...shell, '-c', `run() { ${exec} grep SigIgn /proc/self/status; }; run & wait`]);
+  const output = await runHostTool([...shell, '-c', `run() { ${exec} grep SigIgn /proc/self/status; }; run & wait`]);
   const standardSignals = 0x7fff_ffffn;
   assert.equal(BigInt(`0x${output.split('\t')[1]?.trim()}`) & standardSignals, 0n);
 });
@@ -37,9 +37,9 @@ test('a copy keeps special files, modes and odd names, and fails if a source is 
   const odd = '-a\\n b';
   mkdirSync(target);
   writeFileSync(join(dir, odd), 'text');
-  await runProgram(['mkfifo', '-m', '666', join(dir, 'pipe')]);
-  await runProgram(copyCommand(dir, [odd, 'pipe'], target));
+  await runHostTool(['mkfifo', '-m', '666', join(dir, 'pipe')]);
+  await runHostTool(copyCommand(dir, [odd, 'pipe'], target));
   assert.equal(readFileSync(join(target, odd), 'utf8'), 'text');
   assert.equal(lstatSync(join(target, 'pipe')).mode, lstatSync(join(dir, 'pipe')).mode);
-  await assert.rejects(runProgram(copyCommand(dir, ['missing'], target)), /missing/);
+  await assert.rejects(runHostTool(copyCommand(dir, ['missing'], target)), /missing/);
 });

@@ -1,11 +1,11 @@
 // What the runtime does to work with both GNU's and Rust's coreutils. The package's README lists their differences.
-import { findPrograms, runProgram } from './run-program.js';
+import { findPrograms, runHostTool } from './host-tools.js';
 import { isSystemFault } from './system-fault.js';
 
 /** Whether this `env` can reset signals, and executes its command instead of starting a child. That of Rust coreutils 0.0.30 does neither. */
 async function isCapableEnv(path: string): Promise<boolean> {
   try {
-    return Number(await runProgram([path, '-S', '--default-signal -i --', '/bin/sh', '-c', 'echo $PPID'])) === process.pid;
+    return Number(await runHostTool([path, '-S', '--default-signal -i --', '/bin/sh', '-c', 'echo $PPID'])) === process.pid;
   } catch (error) {
     if (isSystemFault(error)) throw error;
     return false;

@@ -10,11 +10,11 @@ import { oomFiles, removeCgroups } from './cgroups.js';
 import { parentShell } from './coreutils.js';
 import type { Bundle, Engine } from './engine.js';
 import { fallbackEngine } from './fallback/fallback-engine.js';
+import { runHostTool } from './host-tools.js';
 import { launchFile } from './launch-scripts.js';
 import { OciEngine } from './oci/oci-engine.js';
 import { rootfsName, stagedName } from './oci/spec.js';
 import { imageMountPoints } from './prepare/image-mounts.js';
-import { runProgram } from './run-program.js';
 
 type EngineChoice = ContainerRecord['engine'];
 
@@ -65,7 +65,7 @@ export async function releaseBundle(
   // reboot or from a copy of the directory, and the processes and cgroups it names are not this container's.
   if (mountsBelow(await readMounts(), rootfs).length > 0) {
     // Only log a failure, to the container's `shim.err`, because the OCI runtime may have been uninstalled.
-    await runProgram(engineOf(engine).deleteCommand(id, dir)).catch((error: unknown) =>
+    await runHostTool(engineOf(engine).deleteCommand(id, dir)).catch((error: unknown) =>
       unlessDiskFull(() => appendFileSync(join(dir, 'shim.err'), `${errorMessage(error)}\n`)),
     );
     await detachMounts(rootfs);
@@ -85,7 +85,7 @@ export async function detachMounts(dir: string): Promise<void> {
   const mounted = async () => mountsBelow(await readMounts(), dir).map(({ path }) => path);
   const paths = await mounted();
   try {
-    if (paths.length > 0) await runProgram(['umount', '-n', '--no-canonicalize', '--internal-only', '--lazy', ...paths]);
+    if (paths.length > 0) await runHostTool(['umount', '-n', '--no-canonicalize', '--internal-only', '--lazy', ...paths]);
   } catch (error) {
     if ((await mounted()).length > 0) throw error;
   }

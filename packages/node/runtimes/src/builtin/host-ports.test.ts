@@ -13,8 +13,8 @@ import { promisify } from 'node:util';
 import { silentLogger } from '@flotilla/base';
 import { eventually, longRun, privileged, program, requires } from '@flotilla/testing';
 import { HostPorts } from './host-ports.js';
+import { findPrograms } from './host-tools.js';
 import { connectPod } from './pod-network.js';
-import { findPrograms } from './run-program.js';
 
 const run = promisify(execFile);
 

@@ -1,7 +1,5 @@
-import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { networkInterfaces } from 'node:os';
-import { promisify } from 'node:util';
 import {
   errorMessage,
   type Ip,
@@ -14,11 +12,11 @@ import {
   safe,
   safeName,
 } from '@flotilla/base';
-import { hostCommandLimit, isNoFlowDeleted, TableStamp, watchRuleDeletions } from '@flotilla/system';
+import { isNoFlowDeleted, runProgram, TableStamp, watchRuleDeletions } from '@flotilla/system';
 import type { SandboxRecord } from '../local/sandbox-store.js';
 import { checkPod, families, fibProbe, type PodPorts, renderHostPorts } from './host-port-rules.js';
+import { runHostTool } from './host-tools.js';
 import { LoopbackRouting } from './loopback-routing.js';
-import { runProgram } from './run-program.js';
 
 type MappedPod = Pick<SandboxRecord, 'id' | 'ip' | 'secondaryIp' | 'portMappings'>;
 
@@ -26,8 +24,6 @@ interface UdpMapping {
   readonly port: Port;
   readonly ip: Ip;
 }
-
-const run = promisify(execFile);
 
 /** How often a kernel without `fib` has the host's addresses checked for changes. */
 const addressPollMs = 2_000;
@@ -62,7 +58,7 @@ export class HostPorts {
     this.#log = log;
     this.#loopback = new LoopbackRouting(log);
     this.#table = safeName(`flotilla-ports-${createHash('sha256').update(dir).digest('hex').slice(0, 8)}`);
-    this.#stamp = new TableStamp(safe`${families[family].word} ${this.#table}`, (args) => runProgram(['nft', ...args]));
+    this.#stamp = new TableStamp(safe`${families[family].word} ${this.#table}`, (args) => runHostTool(['nft', ...args]));
   }
 
   /**
@@ -121,13 +117,13 @@ export class HostPorts {
   }
 
   async #writeTable(text: SafeText): Promise<void> {
-    await runProgram(['nft', '-f', '-'], { input: joinSafe([text, ...this.#stamp.renew()], '\n') });
+    await runHostTool(['nft', '-f', '-'], { input: joinSafe([text, ...this.#stamp.renew()], '\n') });
     await this.#stamp.recordHandle();
     this.#stopWatching ??= watchRuleDeletions(new RegExp(`${this.#table} canary`), () => this.#restore(), this.#log);
   }
 
   async #deleteTable(text: SafeText): Promise<void> {
-    await runProgram(['nft', '-f', '-'], { input: text });
+    await runHostTool(['nft', '-f', '-'], { input: text });
     this.close();
     this.#strayPoll = setInterval(() => this.#restore(), strayPollMs).unref();
   }
@@ -139,7 +135,7 @@ export class HostPorts {
   /** Probes for `fib`. Without it the rules list the host's addresses, so they are rewritten when those change. */
   async #followAddresses(): Promise<void> {
     if (this.#hasFib || this.#addressPoll !== undefined) return;
-    this.#hasFib = await runProgram(['nft', '--check', '-f', '-'], { input: fibProbe(this.family) }).then(
+    this.#hasFib = await runHostTool(['nft', '--check', '-f', '-'], { input: fibProbe(this.family) }).then(
       () => true,
       () => false,
     );
@@ -159,7 +155,7 @@ export class HostPorts {
    */
   async #findRejected(mapped: readonly PodPorts[]): Promise<boolean> {
     const errorOf = (pods: readonly PodPorts[]) =>
-      runProgram(['nft', '--check', '-f', '-'], { input: this.#render(pods) }).then(() => '', errorMessage);
+      runHostTool(['nft', '--check', '-f', '-'], { input: this.#render(pods) }).then(() => '', errorMessage);
     const [first] = mapped;
     if (first === undefined || (await errorOf([{ ...first, mappings: [] }])) !== '') return false;
     for (const pod of mapped) {
@@ -181,7 +177,7 @@ export class HostPorts {
   async #isAsWritten(): Promise<boolean> {
     if (this.#stopWatching !== undefined) return this.#stamp.isIntact();
     // If nft fails, the next poll looks again.
-    const tables = await runProgram(['nft', 'list', 'tables']).catch(() => '');
+    const tables = await runHostTool(['nft', 'list', 'tables']).catch(() => '');
     return !tables.split('\n').includes(`table ${families[this.family].word} ${this.#table}`);
   }
 
@@ -199,7 +195,7 @@ export class HostPorts {
       if (before.has(key) === this.#udp.has(key)) continue;
       const onlyToPod = before.has(key) ? ['--reply-src', ip] : [];
       const args = ['-D', '-f', this.family.toLowerCase(), '-p', 'udp', '--orig-port-dst', safe`${port}`, ...onlyToPod];
-      await run('conntrack', args, hostCommandLimit).catch((error: unknown) => {
+      await runProgram(['conntrack', ...args]).catch((error: unknown) => {
         const reason = errorMessage(error);
         if (!isNoFlowDeleted(error)) this.#log.warn({ port, reason }, 'failed to delete stale UDP conntrack entries');
       });

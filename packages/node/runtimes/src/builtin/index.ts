@@ -1,7 +1,7 @@
 export { BuiltinRuntime } from './builtin-runtime.js';
 export { canLimitResources } from './cgroup-support.js';
+export { findPrograms } from './host-tools.js';
 export { runningLogKeeper } from './keeper-process.js';
 export { findOciRuntime, obtainedRuntimePath, ociRuntimeVariable } from './oci/find-runtime.js';
 export { containersWithoutEngine } from './old-containers.js';
-export { findPrograms } from './run-program.js';
 export { tryContainer } from './try-container.js';

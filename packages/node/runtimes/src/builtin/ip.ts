@@ -1,5 +1,5 @@
 import type { SafeText } from '@flotilla/base';
-import { runProgram } from './run-program.js';
+import { runHostTool } from './host-tools.js';
 
 /**
  * Runs commands in a single `ip -batch` call.
@@ -7,5 +7,5 @@ import { runProgram } from './run-program.js';
  * @throws RuntimeError with the error output of `ip`
  */
 export async function ipBatch(commands: readonly SafeText[], prefix: readonly string[] = []): Promise<void> {
-  await runProgram([...prefix, 'ip', '-batch', '-'], { input: `${commands.join('\n')}\n` });
+  await runHostTool([...prefix, 'ip', '-batch', '-'], { input: `${commands.join('\n')}\n` });
 }

@@ -4,12 +4,12 @@ import { makeDir, type OciRuntime, readText } from '../local/container-files.js'
 import { identify, type ProcessIdentity } from '../local/proc.js';
 import { pauseCommand, pauseUser } from '../pause.js';
 import { RuntimeError } from '../runtime.js';
+import { runHostTool } from './host-tools.js';
 import type { NodeSetup } from './node-setup.js';
 import { OciEngine } from './oci/oci-engine.js';
 import { plainContainer } from './oci/plain-container.js';
 import { pidFile, readFailure } from './parent-files.js';
 import { type BundleRequest, createBundle } from './prepare/create-bundle.js';
-import { runProgram } from './run-program.js';
 
 /**
  * Starts PID 1 of a pod with `shareProcessNamespace`. It is a container of its own because the pod can see it:
@@ -30,7 +30,7 @@ export async function startPauseContainer(
 
   try {
     // Redirect output to /dev/null, because the detached container would inherit this process's pipes and keep them open.
-    await runProgram([
+    await runHostTool([
       '/bin/sh',
       '-c',
       'exec "$@" >/dev/null 2>&1',

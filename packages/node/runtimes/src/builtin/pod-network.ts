@@ -14,8 +14,8 @@ import {
   safeName,
 } from '@flotilla/base';
 import { type PodPath, podLinkMac, readPodMtu } from '@flotilla/system';
+import { runHostTool } from './host-tools.js';
 import { ipBatch } from './ip.js';
-import { runProgram } from './run-program.js';
 
 /** The address of the host end of every veth pair. It is link-local, so all pods can share it. */
 const gateways = { IPv4: ipOf('169.254.1.1'), IPv6: ipOf('fe80::1') };
@@ -65,7 +65,7 @@ export async function connectPod(
   const inPod = ['nsenter', '--target', String(holder), '--net', '--'];
   await ipBatch(commands, inPod);
   if (routedLoopback !== undefined)
-    await runProgram([...inPod, 'sh', '-c', 'echo 1 >/proc/sys/net/ipv4/conf/eth0/route_localnet']);
+    await runHostTool([...inPod, 'sh', '-c', 'echo 1 >/proc/sys/net/ipv4/conf/eth0/route_localnet']);
 }
 
 /** The commands for `ip -batch` that set up the host's end of a pod's veth pair. They can be repeated. */

@@ -6,8 +6,8 @@ import type { SandboxRecord } from '../local/sandbox-store.js';
 import { formatResolvConf } from '../resolv-conf.js';
 import { type ContainerConfig, type Mount, RuntimeError } from '../runtime.js';
 import { detachMounts, releaseBundle } from './engines.js';
+import { runHostTool } from './host-tools.js';
 import type { Namespace } from './oci/spec.js';
-import { runProgram } from './run-program.js';
 
 /** Holds the files that a pod's containers share. */
 export function sandboxDir(runtimeDir: string, sandboxId: string): string {
@@ -30,7 +30,7 @@ export async function createSandboxFiles(dir: string, { hostname, dns, hostIpc }
     chmodSync(join(dir, name), 0o644);
   }
   if (shm !== undefined)
-    await runProgram(['mount', '-n', '-t', 'tmpfs', '-o', 'nosuid,nodev,noexec,mode=1777,size=65536k', 'shm', shm]);
+    await runHostTool(['mount', '-n', '-t', 'tmpfs', '-o', 'nosuid,nodev,noexec,mode=1777,size=65536k', 'shm', shm]);
 }
 
 /**

@@ -5,8 +5,8 @@ import { requireStdio } from '@flotilla/system';
 import { identify, type ProcessIdentity } from '../local/proc.js';
 import type { PodSandboxConfig } from '../runtime.js';
 import { RuntimeError } from '../runtime.js';
+import { programEnvironment } from './host-tools.js';
 import { launchFile } from './launch-scripts.js';
-import { programEnvironment } from './run-program.js';
 import { openUserNamespace } from './user-namespace.js';
 
 type HolderConfig = Pick<PodSandboxConfig, 'hostAddress' | 'hostIpc' | 'hostname' | 'sysctls' | 'userNamespace'>;

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { openSync, readFileSync, writeFileSync } from 'node:fs';
 import { requireStdio } from '@flotilla/system';
 import { type IdRange, RuntimeError } from '../runtime.js';
+import { programEnvironment } from './host-tools.js';
 import { type Host, kernelAtLeast } from './oci/host.js';
-import { programEnvironment } from './run-program.js';
 
 /**
  * Whether the node can run pods with `hostUsers: false`. They need ID-mapped mounts, which only root can

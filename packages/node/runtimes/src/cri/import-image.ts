@@ -1,6 +1,4 @@
-import { spawn } from 'node:child_process';
 import { text } from 'node:stream/consumers';
-import { pipeline } from 'node:stream/promises';
 import { errorMessage, hasCode } from '@flotilla/base';
 import {
   type BlobImage,
@@ -13,11 +11,12 @@ import {
   type RequireRoom,
   unpackedSize,
 } from '@flotilla/images';
-import { requireStdio } from '@flotilla/system';
-import { runBounded } from '../bounded-program.js';
+import { failureDetail, ProgramNotStarted, runProgram, streamProgram } from '@flotilla/system';
 import { RuntimeError } from '../runtime.js';
 
 const listTimeoutMs = 60_000;
+/** ctr is silent while containerd unpacks an image. */
+const importIdleTimeoutMs = 3_600_000;
 
 function ctrFlags(endpoint: string): readonly string[] {
   return ['--address', endpoint.replace(/^unix:\/\//, ''), '--namespace', 'k8s.io'];
@@ -33,20 +32,25 @@ function cannotRunCtr(error: unknown): RuntimeError {
  * @throws RuntimeError
  */
 async function importArchive(endpoint: string, archive: AsyncIterable<Buffer>, flags: readonly string[] = []): Promise<string> {
-  const ctr = requireStdio(spawn('ctr', [...ctrFlags(endpoint), 'images', 'import', ...flags, '-']));
-  const exited = new Promise<number | null>((resolve, reject) => {
-    ctr.once('error', (error) => reject(cannotRunCtr(error)));
-    ctr.once('close', resolve);
-  });
-  // If ctr exits early, its stderr has the cause, and the pipe's error is a consequence.
-  const [code, output, errors, pipeError] = await Promise.all([
-    exited,
-    text(ctr.stdout),
-    text(ctr.stderr),
-    pipeline(archive, ctr.stdin).catch((error: unknown) => `: ${errorMessage(error)}`),
-  ]);
-  if (code !== 0) throw new RuntimeError(`ctr images import: ${errors.trim()}${pipeError ?? ''}`);
-  return output;
+  // A killed ctr would leave its lease, and with it the blobs. At the end of its input, it rejects the archive and cleans up.
+  let sourceProblem = '';
+  async function* untilBroken(): AsyncIterable<Buffer> {
+    try {
+      yield* archive;
+    } catch (error) {
+      sourceProblem = `: ${errorMessage(error)}`;
+    }
+  }
+
+  const command = ['ctr', ...ctrFlags(endpoint), 'images', 'import', ...flags, '-'];
+  try {
+    return await text(
+      streamProgram(command, { input: untilBroken(), allowsUnreadInput: true, idleTimeoutMs: importIdleTimeoutMs }),
+    );
+  } catch (error) {
+    if (error instanceof ProgramNotStarted) throw cannotRunCtr(error);
+    throw new RuntimeError(`ctr images import: ${failureDetail(error)}${sourceProblem}`);
+  }
 }
 
 /**
@@ -80,11 +84,11 @@ async function* whileRoom(archive: AsyncIterable<Buffer>, requireRoom: RequireRo
  */
 export async function importSize(endpoint: string, { layers }: BlobImage): Promise<DiskUse> {
   const list = ['ctr', ...ctrFlags(endpoint), 'content', 'list', '--quiet'];
-  const output = await runBounded(list, { timeoutMs: listTimeoutMs }).catch((error: unknown) => {
+  const { stdout } = await runProgram(list, { timeoutMs: listTimeoutMs }).catch((error: unknown) => {
     throw hasCode(error, 'ENOENT') ? cannotRunCtr(error) : error;
   });
 
-  const counted = new Set(output.split('\n'));
+  const counted = new Set(stdout.split('\n'));
   const total = { bytes: 0, files: 0 };
   for (const { digest, size, open } of layers) {
     if (counted.has(digest)) continue;

@@ -1,9 +1,7 @@
-import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, rmdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { promisify } from 'node:util';
 import { errorMessage } from '@flotilla/base';
-import { hostCommandLimit } from '@flotilla/system';
+import { runProgram } from '@flotilla/system';
 import {
   applyPodCgroup,
   type CgroupOwner,
@@ -150,7 +148,7 @@ async function updateQosSlice(podSlice: string): Promise<void> {
 }
 
 async function systemctl(...args: readonly string[]): Promise<void> {
-  await promisify(execFile)('systemctl', args, hostCommandLimit).catch((error: unknown) => {
+  await runProgram(['systemctl', ...args]).catch((error: unknown) => {
     throw new RuntimeError(`failed to configure the pod's systemd slice: ${errorMessage(error).trim()}`, { cause: error });
   });
 }

@@ -1,5 +1,5 @@
 import { isIPv6 } from 'node:net';
-import { runBounded, TimedOut } from '../bounded-program.js';
+import { ProgramTimedOut, runProgram } from '@flotilla/system';
 import { shareMountTimeoutMs } from '../limits.js';
 import { VolumeNotResponding } from './volume-access.js';
 
@@ -12,8 +12,8 @@ export function nfsSource({ server, path }: { readonly server: string; readonly 
 export async function mountNfs(source: string, folder: string, options: readonly string[], signal?: AbortSignal): Promise<void> {
   const command = ['mount', '-t', 'nfs', ...(options.length > 0 ? ['-o', options.join(',')] : []), '--', source, folder];
   try {
-    await runBounded(command, { timeoutMs: shareMountTimeoutMs, signal });
+    await runProgram(command, { timeoutMs: shareMountTimeoutMs, signal, killsChildren: true });
   } catch (error) {
-    throw error instanceof TimedOut ? new VolumeNotResponding(`the NFS export ${source}`, error) : error;
+    throw error instanceof ProgramTimedOut ? new VolumeNotResponding(`the NFS export ${source}`, error) : error;
   }
 }

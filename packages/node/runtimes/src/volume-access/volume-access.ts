@@ -1,7 +1,7 @@
 import { statfs } from 'node:fs/promises';
 import type { Clock } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
-import { runBounded, TimedOut } from '../bounded-program.js';
+import { ProgramTimedOut, runProgram } from '@flotilla/system';
 import { volumeRetryMs, volumeTimeoutMs, volumeWalkTimeoutMs } from '../limits.js';
 import type { MountPoint } from '../mount-table.js';
 import { type Operations, perform } from '../volume-operations.js';
@@ -13,7 +13,7 @@ export class VolumeNotResponding extends Error {
   override readonly name = 'VolumeNotResponding';
 
   /** @param storage such as `the NFS export nas:/uploads` */
-  constructor(storage: string, { waitedMs }: TimedOut) {
+  constructor(storage: string, { waitedMs }: ProgramTimedOut) {
     super(`${storage} did not respond within ${waitedMs / 1_000} s`);
   }
 }
@@ -33,7 +33,7 @@ interface Hang {
   readonly error: VolumeNotResponding;
   readonly retryAtMs: number;
   /** The killed processes that have yet to exit. */
-  readonly stuck: Set<TimedOut>;
+  readonly stuck: Set<ProgramTimedOut>;
 }
 
 /**
@@ -105,7 +105,9 @@ export class VolumeAccess {
 
   async #statForeign(mounts: readonly MountPoint[], path: string): Promise<FileSystemFacts> {
     const command = ['stat', '-f', '-c', '0x%t %s %b %f %a %c %d', '--', path];
-    const text = await this.#unlessHung(mounts, () => runBounded(command, { timeoutMs: volumeTimeoutMs, clock: this.#clock }));
+    const { stdout: text } = await this.#unlessHung(mounts, () =>
+      runProgram(command, { timeoutMs: volumeTimeoutMs, clock: this.#clock, killsChildren: true }),
+    );
     const [type = 0, bsize = 0, blocks = 0, bfree = 0, bavail = 0, files = 0, ffree = 0] = text.split(' ').map(Number);
     return { type, bsize, blocks, bfree, bavail, files, ffree };
   }
@@ -121,11 +123,11 @@ export class VolumeAccess {
     try {
       return await work(key);
     } catch (error) {
-      throw error instanceof TimedOut ? this.#recordHang(key, mounts, error) : error;
+      throw error instanceof ProgramTimedOut ? this.#recordHang(key, mounts, error) : error;
     }
   }
 
-  #recordHang(key: string, mounts: readonly MountPoint[], timedOut: TimedOut): VolumeNotResponding {
+  #recordHang(key: string, mounts: readonly MountPoint[], timedOut: ProgramTimedOut): VolumeNotResponding {
     const names = new Set(mounts.map(({ type, name }) => `the ${type} file system ${name}`));
     const error = new VolumeNotResponding([...names].join(' or '), timedOut);
     const stuck = this.#hangs.get(key)?.stuck ?? new Set();

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { Cancel, Clock } from '@flotilla/base';
-import { killGroup, TimedOut } from '../bounded-program.js';
+import { killGroup, ProgramTimedOut } from '@flotilla/system';
 import { volumeHelperIdleMs, volumeHelperStartMs } from '../limits.js';
 import type { OperationCall } from '../volume-operations.js';
 
@@ -56,7 +56,7 @@ export class VolumeHelper {
     this.#child.unref();
   }
 
-  /** @throws TimedOut, or the operation's error */
+  /** @throws ProgramTimedOut, or the operation's error */
   async run(call: OperationCall, silenceMs: number, signal: AbortSignal): Promise<unknown> {
     const id = ++this.#lastId;
     const cancel = () => this.#send({ id });
@@ -104,7 +104,9 @@ export class VolumeHelper {
     }
     this.#child.channel?.ref();
     const waitMs = this.#hasStarted ? this.#silenceMs : Math.max(this.#silenceMs, volumeHelperStartMs);
-    this.#cancelTimer = this.#clock.after(waitMs, () => this.#end(new TimedOut('the volume helper', waitMs, this.#exited)));
+    this.#cancelTimer = this.#clock.after(waitMs, () =>
+      this.#end(new ProgramTimedOut('the volume helper', waitMs, this.#exited)),
+    );
   }
 
   #end(error: Error): void {

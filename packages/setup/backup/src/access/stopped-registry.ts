@@ -1,9 +1,7 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { createInterface } from 'node:readline';
-import { text } from 'node:stream/consumers';
-import { ConfigError } from '@flotilla/base';
+import { StringDecoder } from 'node:string_decoder';
+import { ConfigError, LineSplitter } from '@flotilla/base';
 import { flagOf, flotillaCommand, type StateDir } from '@flotilla/cluster';
+import { ProgramFailed, streamProgram } from '@flotilla/system';
 import type { Registry, RegistryReader } from './registry.js';
 
 /** Reads a registry's latest objects from the data directories of this host's store members, which must be stopped. */
@@ -30,16 +28,16 @@ export function stoppedRegistry(state: StateDir, registry: Registry): RegistryRe
   };
 }
 
+/** The reader is silent while it replays a member's log. */
+const dumpIdleTimeoutMs = 30 * 60_000;
+
 async function* dump(prefix: string, dataDirs: readonly string[]): AsyncGenerator<string> {
-  const [executable, ...leading] = flotillaCommand;
-  const child = spawn(executable, [...leading, 'store', 'snapshot', 'dump', prefix, ...dataDirs]);
-  await once(child, 'spawn');
-  const ended = Promise.all([once(child, 'close'), text(child.stderr)]);
+  const command = [...flotillaCommand, 'store', 'snapshot', 'dump', prefix, ...dataDirs];
+  const [decoder, lines] = [new StringDecoder(), new LineSplitter()];
   try {
-    yield* createInterface({ input: child.stdout });
-    const [[code, signal], stderr] = await ended;
-    if (code !== 0) throw new ConfigError(stderr.trim().replace(/^Error: /, '') || `the reader exited with ${code ?? signal}`);
-  } finally {
-    child.kill();
+    for await (const chunk of streamProgram(command, { idleTimeoutMs: dumpIdleTimeoutMs, killSignal: 'SIGTERM' }))
+      yield* lines.push(decoder.write(chunk));
+  } catch (error) {
+    throw error instanceof ProgramFailed ? new ConfigError(error.detail.replace(/^Error: /, '')) : error;
   }
 }

@@ -1,8 +1,7 @@
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
 import { type Node, resourceTypes } from '@flotilla/api';
 import { cidrContains, cidrOf, cidrText, networkOf, parseCidr, Wakeup } from '@flotilla/base';
 import type { ApiClient, InformerFactory } from '@flotilla/client';
+import { runProgram } from '@flotilla/system';
 import type { Cluster } from '../topology/cluster.js';
 import { probePeriodMs } from './limits.js';
 
@@ -43,7 +42,7 @@ export function podRoutes(
   const applied = new Map<string, string>();
   const apply = async (pods: string, via: string): Promise<boolean> => {
     try {
-      if (applied.get(pods) !== via) await promisify(execFile)('ip', ['route', 'replace', pods, 'via', via]);
+      if (applied.get(pods) !== via) await runProgram(['ip', 'route', 'replace', pods, 'via', via]);
       applied.set(pods, via);
       return true;
     } catch (err) {

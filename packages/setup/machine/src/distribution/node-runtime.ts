@@ -1,8 +1,8 @@
-import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { errorMessage, isSupportedNode, oldestNode } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
+import { noTimeout, runProgramSync } from '@flotilla/system';
 import type { Architecture } from './archive.js';
 import { tooNewSymbols } from './check-binaries.js';
 import { type Elf, readElf } from './elf.js';
@@ -74,7 +74,7 @@ async function unpack(archive: string, scratch: string): Promise<string> {
 /** For the .tar.xz of nodejs.org. Both GNU's and BSD's tar have these flags. */
 function unpackWithTar(archive: string, root: string): void {
   try {
-    execFileSync('tar', ['-xf', archive, '--strip-components=1', '-C', root], { stdio: 'pipe' });
+    runProgramSync(['tar', '-xf', archive, '--strip-components=1', '-C', root], { timeoutMs: noTimeout });
   } catch (error) {
     throw new ConfigError(`failed to unpack ${archive} (${errorMessage(error).trim()}); pass a .tar.gz file or a directory`);
   }

@@ -1,9 +1,10 @@
-import { execFile } from 'node:child_process';
 import { mkdtempSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { defined } from '@flotilla/base';
 import { checkoutRoot } from '@flotilla/cluster';
+import { runProgram } from '@flotilla/system';
+
+const packTimeoutMs = 600_000;
 
 /**
  * Packs this installation with `npm pack`.
@@ -14,6 +15,6 @@ export async function packInstallation(scratch: string): Promise<string> {
   // What npm prints differs between its major versions, so the tarball is found as the only file of a directory.
   const destination = mkdtempSync(join(scratch, 'pack-'));
   const flags = ['pack', '--ignore-scripts', '--loglevel=error', `--pack-destination=${destination}`];
-  await promisify(execFile)('npm', flags, { cwd: checkoutRoot });
+  await runProgram(['npm', ...flags], { cwd: checkoutRoot, timeoutMs: packTimeoutMs });
   return join(destination, defined(readdirSync(destination)[0], 'npm pack writes a tarball'));
 }

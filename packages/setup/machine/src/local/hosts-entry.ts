@@ -1,8 +1,7 @@
-import { execFileSync } from 'node:child_process';
 import { readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { isLocalName, shellQuote } from '@flotilla/cluster';
-import { pathExists } from '@flotilla/system';
+import { pathExists, runProgramSync } from '@flotilla/system';
 
 export const hostsFile = '/etc/hosts';
 const marker = '# flotilla API endpoint';
@@ -54,7 +53,7 @@ export function hostsEntryScript(domain: string, address: string): string {
 
 /** Runs `hostsEntryScript` on this machine. */
 export function writeHostsEntry(domain: string, address: string): void {
-  execFileSync('sh', ['-c', hostsEntryScript(domain, address)]);
+  runProgramSync(['sh', '-c', hostsEntryScript(domain, address)]);
 }
 
 /**

@@ -1,11 +1,19 @@
-import { execFile, spawnSync } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { flotillaCommand, type StateDir } from '@flotilla/cluster';
 import { proxyVariables } from '@flotilla/http/dial';
 import { ConfigError } from '@flotilla/process';
 import { ControlClient, ensureOciRuntime, spawnSupervisor } from '@flotilla/supervisor';
-import { hasSystemd, pathExists, unitPodsCgroup, writeFileAtomic } from '@flotilla/system';
+import {
+  failureDetail,
+  hasSystemd,
+  noTimeout,
+  pathExists,
+  runProgram,
+  runProgramSync,
+  unitPodsCgroup,
+  writeFileAtomic,
+} from '@flotilla/system';
 import { removeNeedrestartExemption } from './needrestart.js';
 
 const unitFile = '/etc/systemd/system/flotilla.service';
@@ -56,8 +64,11 @@ function quote(word: string): string {
 export function removePodCgroups(): void {
   const top = join('/sys/fs/cgroup', unitPodsCgroup);
   if (!hasSystemd() || !pathExists(top)) return;
-  const { status, stderr } = spawnSync('find', [top, '-depth', '-type', 'd', '-delete'], { encoding: 'utf8' });
-  if (status !== 0) console.error(`Warning: failed to remove ${top}; it disappears at the next boot. ${stderr}`);
+  try {
+    runProgramSync(['find', top, '-depth', '-type', 'd', '-delete']);
+  } catch (error) {
+    console.error(`Warning: failed to remove ${top}; it disappears at the next boot. ${failureDetail(error)}`);
+  }
 }
 
 /**
@@ -118,11 +129,9 @@ export async function removeService(): Promise<void> {
 }
 
 /** Does not block: a command can take a minute, during which an upgrade must keep sending heartbeats. */
-function systemctl(...args: readonly string[]): Promise<void> {
-  return new Promise((resolve, reject) => {
-    execFile('systemctl', args, (error, _stdout, stderr) => {
-      if (error === null) resolve();
-      else reject(new ConfigError(`systemctl ${args.join(' ')} failed: ${stderr.trim() || error.message}`));
-    });
+async function systemctl(...args: readonly string[]): Promise<void> {
+  // systemd enforces the unit's own timeouts, and would continue the job without its client.
+  await runProgram(['systemctl', ...args], { timeoutMs: noTimeout }).catch((error: unknown) => {
+    throw new ConfigError(`systemctl ${args.join(' ')} failed: ${failureDetail(error)}`);
   });
 }

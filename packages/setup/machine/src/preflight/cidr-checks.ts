@@ -1,7 +1,14 @@
 import { readFileSync } from 'node:fs';
-import { type Cidr, cidrOf, cidrsOverlap, ignoreCodes, isIpv4, parseCidr, splitCidrs } from '@flotilla/base';
-import { runTrial } from '@flotilla/supervisor';
-import { type ListedRoute, podClashes, routeProtocol, routeText, serviceClashes } from '@flotilla/system';
+import { type Cidr, cidrOf, cidrsOverlap, hasCode, ignoreCodes, isIpv4, parseCidr, splitCidrs } from '@flotilla/base';
+import {
+  type ListedRoute,
+  ProgramFailed,
+  podClashes,
+  routeProtocol,
+  routeText,
+  runProgram,
+  serviceClashes,
+} from '@flotilla/system';
 import { type Cidrs, standardCidrs } from '../config/standard-cidrs.js';
 
 /** In order of preference. The last of each is from the range for benchmarks, which no LAN should use. */
@@ -13,10 +20,18 @@ const candidates = {
 const networkPrefixMin = 8;
 /** The interfaces that an earlier cluster may have left. */
 const podLink = /^(?:pod|veth|cni|flannel|flotilla)/;
+/** A full BGP table has about a million routes. */
+const listTimeoutMs = 120_000;
 
 /** A host without `ip` or IPv6 has none; other checks report that. */
 async function listRoutes(...args: readonly string[]): Promise<readonly ListedRoute[]> {
-  return JSON.parse((await runTrial(['ip', '-j', ...args])).output || '[]');
+  try {
+    return JSON.parse((await runProgram(['ip', '-j', ...args], { timeoutMs: listTimeoutMs })).stdout || '[]');
+  } catch (error) {
+    const hasRefused = error instanceof ProgramFailed && error.exitCode !== null;
+    if (hasRefused || hasCode(error, 'ENOENT')) return [];
+    throw error;
+  }
 }
 
 /** Completes the CIDRs of a new cluster with ones that contain nothing that this host uses. */

@@ -1,8 +1,7 @@
-import { spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { pathExists } from '@flotilla/system';
+import { ProgramError, pathExists, runProgram, runProgramSync } from '@flotilla/system';
 
 /** An idle connection closes after this time, also if this process was killed. The next command opens another. */
 const idleSeconds = 300;
@@ -36,8 +35,12 @@ export class SharedConnection {
   }
 
   close(): void {
-    if (pathExists(this.#socket))
-      spawnSync('ssh', ['-S', this.#socket, '-O', 'exit', ...this.#target], { stdio: 'ignore', timeout: controlTimeoutMs });
+    try {
+      if (pathExists(this.#socket))
+        runProgramSync(['ssh', '-S', this.#socket, '-O', 'exit', ...this.#target], { timeoutMs: controlTimeoutMs });
+    } catch (error) {
+      if (!(error instanceof ProgramError)) throw error; // An idle connection ends by itself.
+    }
     rmSync(this.#directory, { recursive: true, force: true });
   }
 
@@ -49,11 +52,9 @@ export class SharedConnection {
 
   /** A shared connection that the user has opened may be the only way in, as when a login needs a one-time code. */
   #userHasConnection(): Promise<boolean> {
-    const signal = AbortSignal.timeout(controlTimeoutMs);
-    const check = spawn('ssh', ['-O', 'check', ...this.#target, '--', 'true'], { stdio: 'ignore', signal });
-    return new Promise((resolve) => {
-      check.once('error', () => resolve(false)); // the command that follows reports a missing ssh
-      check.once('exit', (code) => resolve(code === 0));
-    });
+    return runProgram(['ssh', '-O', 'check', ...this.#target, '--', 'true'], { timeoutMs: controlTimeoutMs }).then(
+      () => true,
+      () => false, // the command that follows reports a missing ssh
+    );
   }
 }

@@ -1,12 +1,10 @@
-import { execFile } from 'node:child_process';
 import { networkInterfaces } from 'node:os';
-import { promisify } from 'node:util';
 import { defined } from '@flotilla/base';
 import { type Host, loadbalancerHost } from '@flotilla/cluster';
+import { runProgram } from '@flotilla/system';
 import { type NetworkFaults, slowLinkQdisc } from '../processes/fault-injection.js';
 import { remoteControlPort } from './remote-control.js';
 
-const run = promisify(execFile);
 const table = 'table ip flotilla-lab';
 
 /** Network faults that a container injects into its own interface. They end when it stops. */
@@ -16,12 +14,12 @@ export function containerNetwork({ name, address }: Host): NetworkFaults {
     async connect(_, connected) {
       const partition = connected ? [] : [partitionRules(interfaceOf(address))];
       // Deleting a missing table fails, so add it first.
-      await run('nft', [[`add ${table}`, `delete ${table}`, ...partition].join('\n')]);
+      await runProgram(['nft', [`add ${table}`, `delete ${table}`, ...partition].join('\n')]);
     },
     async slowDown(_, slow) {
       const device = interfaceOf(address);
-      if (slow) await run('tc', ['qdisc', 'replace', 'dev', device, 'root', ...slowLinkQdisc]);
-      else await run('tc', ['qdisc', 'del', 'dev', device, 'root']);
+      if (slow) await runProgram(['tc', 'qdisc', 'replace', 'dev', device, 'root', ...slowLinkQdisc]);
+      else await runProgram(['tc', 'qdisc', 'del', 'dev', device, 'root']);
     },
   };
 }

@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { runProgramSync } from '@flotilla/system';
 
 /**
  * The LimitNOFILE of a machine's service. Some container engines pass on a limit of a billion, which crashes programs that
@@ -11,8 +11,7 @@ const openFilesMax = 1_048_576;
  * it also raises a lower limit, and where the engine may not do that, the container does not start.
  */
 export function capOpenFiles(pid: number, max: number = openFilesMax): void {
-  const prlimit = (...args: readonly string[]): string =>
-    execFileSync('prlimit', [`--pid=${pid}`, ...args], { encoding: 'utf8', stdio: 'pipe' });
+  const prlimit = (...args: readonly string[]): string => runProgramSync(['prlimit', `--pid=${pid}`, ...args]).stdout;
   const limits = prlimit('--nofile', '--raw', '--noheadings', '--output=SOFT,HARD').trim().split(' ');
   prlimit(`--nofile=${limits.map((limit) => Math.min(Number(limit), max)).join(':')}`);
 }

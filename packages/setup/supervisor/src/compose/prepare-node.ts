@@ -1,9 +1,9 @@
-import { execFileSync } from 'node:child_process';
 import { lookup } from 'node:dns/promises';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { errorMessage, ignoreCodes } from '@flotilla/base';
 import type { StateDir } from '@flotilla/cluster';
+import { runProgramSync } from '@flotilla/system';
 import { capOpenFiles } from './open-file-limit.js';
 
 const cgroupRoot = '/sys/fs/cgroup';
@@ -113,5 +113,5 @@ function delegateV2(): void {
 }
 
 function mount(...args: readonly string[]): void {
-  execFileSync('mount', args, { stdio: 'pipe' });
+  runProgramSync(['mount', ...args]);
 }

@@ -1,10 +1,9 @@
-import { execFile } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import type { Clock, Logger } from '@flotilla/base';
 import { allHosts, type Cluster, type Host, isDualStack, loadbalancerHost, type StateDir } from '@flotilla/cluster';
 import { serveConnect } from '@flotilla/images';
+import { runProgram } from '@flotilla/system';
 import { slowLinkQdisc } from '../processes/fault-injection.js';
 import type { HostAccess } from '../processes/managed-process.js';
 import { relayToCollector } from './collector-relay.js';
@@ -65,7 +64,9 @@ export class NamespaceHosts implements HostAccess {
 
     const relay = cluster.externalStore && new EtcdRelay(cluster.externalStore.endpoints, clock);
     const enter = (host: string) => namespaces.enter(host);
-    const run = (host: string, command: readonly string[]) => runCommand([...enter(host), ...command]);
+    const run = async (host: string, command: readonly string[]) => {
+      await runProgram([...enter(host), ...command]);
+    };
     const controlPlanes = cluster.controlPlanes.map(({ name }) => name);
     const prepare = async () => relay?.open({ enter, run }, controlPlanes, join(state.hosts, 'etc-hosts'));
     cleanups.push(async () => relay?.close());
@@ -94,7 +95,7 @@ export class NamespaceHosts implements HostAccess {
   }
 
   async #run(where: string, command: readonly string[]): Promise<void> {
-    await runCommand([...(await this.enter(where)), ...command]);
+    await runProgram([...(await this.enter(where)), ...command]);
   }
 
   async enter(host: string): Promise<readonly string[]> {
@@ -124,8 +125,4 @@ export class NamespaceHosts implements HostAccess {
     await this.#namespaces.end(this.#clock);
     await Promise.all(this.#cleanups.map((end) => end()));
   }
-}
-
-async function runCommand([program = '', ...args]: readonly string[]): Promise<void> {
-  await promisify(execFile)(program, args);
 }

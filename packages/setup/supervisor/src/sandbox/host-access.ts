@@ -1,9 +1,7 @@
-import { execFile } from 'node:child_process';
 import { chmodSync, chownSync, existsSync, mkdirSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { promisify } from 'node:util';
 import { errorMessage } from '@flotilla/base';
-import { isDiskFull, isOnOwnDisk, isWithin } from '@flotilla/system';
+import { isDiskFull, isOnOwnDisk, isWithin, noTimeout, runProgram } from '@flotilla/system';
 import type { Problem } from '../system/problem.js';
 import { runTrial } from '../system/try-command.js';
 import { type OutputDirectory, statOf } from './named-paths.js';
@@ -79,7 +77,7 @@ export async function createOwnedDirectory(
   }
 
   // Unlike a walk by path, chown(1) cannot be led out of the directory by a symlink that replaces a subdirectory meanwhile.
-  const chown = (paths: readonly string[]) => promisify(execFile)('chown', ['-hR', `${id}:${group}`, ...paths]);
+  const chown = (paths: readonly string[]) => runProgram(['chown', '-hR', `${id}:${group}`, ...paths], { timeoutMs: noTimeout });
   const real = realpathSync(path);
   if (isReserved && isOnOwnDisk(path)) {
     // On its own disk, a data directory may hold the administrator's files too, so change only the daemon's.

@@ -1,8 +1,7 @@
-import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { withTemporary, writeFileAtomic } from '@flotilla/system';
+import { ProgramFailed, runProgram, withTemporary, writeFileAtomic } from '@flotilla/system';
 import { isInstalled } from './unshare-flags.js';
 
 const stepTimeoutMs = 120_000;
@@ -47,11 +46,10 @@ async function downloadPackage(dir: string): Promise<void> {
   }
 }
 
-function run(cwd: string, program: string, ...args: readonly string[]): Promise<void> {
-  return new Promise((resolve, reject) => {
-    execFile(program, args, { cwd, timeout: stepTimeoutMs, env: { ...process.env, LC_ALL: 'C' } }, (error, _output, stderr) => {
-      if (error === null) resolve();
-      else reject(new Error(error.killed ? `${program} timed out` : (/^E: (.*)/m.exec(stderr)?.[1] ?? error.message)));
-    });
+async function run(cwd: string, program: string, ...args: readonly string[]): Promise<void> {
+  const env = { ...process.env, LC_ALL: 'C' };
+  await runProgram([program, ...args], { cwd, env, timeoutMs: stepTimeoutMs, killSignal: 'SIGTERM' }).catch((error: unknown) => {
+    const aptError = error instanceof ProgramFailed ? /^E: (.*)/m.exec(error.stderr)?.[1] : undefined;
+    throw aptError === undefined ? error : new Error(aptError);
   });
 }

@@ -1,9 +1,7 @@
-import { execFile } from 'node:child_process';
 import { readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { promisify } from 'node:util';
 import { hasCode, ignoreCodes } from '@flotilla/base';
-import { readUnlessMissing } from '@flotilla/system';
+import { readUnlessMissing, runProgram } from '@flotilla/system';
 import { kernelLimitChecks } from '../limits.js';
 
 /** A limit of the kernel that is reached, or nearly. */
@@ -67,9 +65,9 @@ const inotifyLimits: Readonly<Record<string, string>> = { EMFILE: 'instances', E
  */
 export async function tryUserLimits(signal?: AbortSignal): Promise<readonly KernelLimit[]> {
   const script = "try { require('node:fs').watch(process.execPath).close() } catch ({ code }) { console.log(code) }";
-  const options = { signal, timeout: kernelLimitChecks.trialTimeoutMs, killSignal: 'SIGKILL' } as const;
+  const options = { signal, timeoutMs: kernelLimitChecks.trialTimeoutMs };
   try {
-    const { stdout } = await promisify(execFile)(process.execPath, ['--eval', script], options);
+    const { stdout } = await runProgram([process.execPath, '--eval', script], options);
     const kind = inotifyLimits[stdout.trim()];
     if (kind === undefined) return [];
 

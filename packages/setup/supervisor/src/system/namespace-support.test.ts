@@ -5,7 +5,7 @@ import { explainNamespaceFailure } from './namespace-support.js';
 
 test('a failure to create Linux namespaces is reported with its cause and a fix', () => {
   for (const [error, settings, problem, remedy] of [
-    ['spawn unshare ENOENT', {}, /ENOENT/, / util-linux/],
+    ['unshare is not installed', {}, /not installed/, / util-linux/],
     ['/bin/sh: 1: ip: not found', {}, /ip: not found/, /iproute/],
     ['Operation not permitted', { 'kernel/apparmor_restrict_unprivileged_userns': '1' }, /AppArmor/, /apparmor_restrict/],
     ['Operation not permitted', { 'kernel/unprivileged_userns_clone': '0' }, /this kernel/, /unprivileged_userns_clone=1/],

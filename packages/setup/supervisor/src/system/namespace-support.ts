@@ -31,7 +31,7 @@ export async function namespacesProblem(): Promise<Problem | undefined> {
  * @param sysctl reads a file under /proc/sys; undefined if there is none
  */
 export function explainNamespaceFailure(error: string, sysctl: (name: string) => string | undefined): Problem {
-  if (/ENOENT|not found/.test(error)) return { cause: error, fix: installCommand(['util-linux', 'iproute2', 'mount']) };
+  if (/is not installed|not found/.test(error)) return { cause: error, fix: installCommand(['util-linux', 'iproute2', 'mount']) };
   if (sysctl('kernel/apparmor_restrict_unprivileged_userns') === '1')
     return {
       cause: 'AppArmor restricts unprivileged user namespaces',

@@ -1,6 +1,6 @@
-import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { runProgramSync } from '@flotilla/system';
 import { isRoot } from './unshare-flags.js';
 import { userName } from './user-name.js';
 
@@ -18,8 +18,12 @@ export function ownCgroup(): readonly string[] {
   const hasCgroupV2 = existsSync('/sys/fs/cgroup/cgroup.controllers');
   if (!hasCgroupV2) return [];
 
-  const trial = spawnSync(scope[0], [...scope.slice(1), 'true'], { stdio: 'ignore', timeout: timeoutMs });
-  return trial.status === 0 ? scope : [];
+  try {
+    runProgramSync([...scope, 'true'], { timeoutMs });
+    return scope;
+  } catch {
+    return [];
+  }
 }
 
 /**

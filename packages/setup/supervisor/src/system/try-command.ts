@@ -1,4 +1,5 @@
-import { execFile } from 'node:child_process';
+import { errorMessage } from '@flotilla/base';
+import { ProgramFailed, runProgram } from '@flotilla/system';
 import { isRoot } from './unshare-flags.js';
 
 /**
@@ -13,12 +14,14 @@ export interface TrialResult {
   readonly error?: string;
 }
 
-export function runTrial([program = '', ...args]: readonly string[]): Promise<TrialResult> {
-  return new Promise((resolve) => {
-    execFile(program, args, { timeout: trialTimeoutMs }, (error, output, stderr) => {
-      resolve(error === null ? { output } : { output, error: stderr.trim().split('\n')[0] || error.message });
-    });
-  });
+/** Runs a command whose failure is an answer. */
+export async function runTrial(command: readonly string[]): Promise<TrialResult> {
+  try {
+    return { output: (await runProgram(command, { timeoutMs: trialTimeoutMs })).stdout };
+  } catch (error) {
+    if (!(error instanceof ProgramFailed)) return { output: '', error: errorMessage(error) };
+    return { output: error.stdout, error: error.stderr.trim().split('\n')[0] || error.message };
+  }
 }
 
 /** The command, wrapped so that it runs as root of an empty network namespace. */

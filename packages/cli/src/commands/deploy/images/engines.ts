@@ -1,6 +1,5 @@
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
-import { errorMessage, hasCode } from '@flotilla/base';
+import { hasCode } from '@flotilla/base';
+import { failureDetail, ProgramFailed, ProgramTimedOut, runProgram } from '@flotilla/system';
 import { engines } from '../../image/engine-image.js';
 
 /** The fields of `docker image inspect` and `podman image inspect` that a release uses. */
@@ -50,7 +49,7 @@ export async function findLocalImages(
   if (references.length === 0) return { found: new Map(), failures: [] };
 
   const run = async (engine: string, ...args: readonly string[]) =>
-    (await promisify(execFile)(engine, args, { signal, timeout: timeoutMs, killSignal: 'SIGKILL' })).stdout;
+    (await runProgram([engine, ...args], { signal, timeoutMs })).stdout;
   const found = new Map<string, LocalImage[]>(references.map((reference) => [reference, []]));
   const failures: string[] = [];
 
@@ -76,11 +75,10 @@ export async function findLocalImages(
 }
 
 function hasExited(error: unknown): boolean {
-  return typeof (error as { readonly code?: unknown }).code === 'number';
+  return error instanceof ProgramFailed && error.exitCode !== null;
 }
 
 function describeFailure(engine: string, error: unknown, timeoutMs: number): string {
-  const { killed, stderr = '' } = error as { readonly killed?: boolean; readonly stderr?: string }; // as `execFile` rejects
-  if (killed === true) return `${engine} did not respond within ${timeoutMs / 1_000} s`;
-  return `${engine}: ${stderr.trim().split('\n').at(-1) || errorMessage(error)}`;
+  if (error instanceof ProgramTimedOut) return `${engine} did not respond within ${timeoutMs / 1_000} s`;
+  return `${engine}: ${failureDetail(error).split('\n').at(-1)}`;
 }

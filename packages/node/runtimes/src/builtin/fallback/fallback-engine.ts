@@ -8,9 +8,9 @@ import { entryAt } from '../../resolve-in-root.js';
 import { RuntimeError } from '../../runtime.js';
 import { volumeAccess } from '../../volume-access/volume-access.js';
 import type { Engine } from '../engine.js';
+import { programEnvironment } from '../host-tools.js';
 import { launchFile } from '../launch-scripts.js';
 import { rootfsName, type Spec, type SpecProcess } from '../oci/spec.js';
-import { programEnvironment } from '../run-program.js';
 import { writeLimits } from './limits.js';
 import { toolsDir, toolsMountPoint } from './tools.js';
 

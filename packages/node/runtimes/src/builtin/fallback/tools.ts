@@ -2,7 +2,7 @@ import { chmodSync, copyFileSync, existsSync, mkdirSync, renameSync, rmSync, sym
 import { basename, join } from 'node:path';
 import { RuntimeError } from '../../runtime.js';
 import { findCapableEnv } from '../coreutils.js';
-import { findPrograms, runProgram } from '../run-program.js';
+import { findPrograms, runHostTool } from '../host-tools.js';
 
 /** Host programs that the launch script still needs after it has entered the container's root. */
 const programs = ['mount', 'umount', 'setpriv', 'unshare', 'env'];
@@ -49,9 +49,9 @@ export async function copyTools(runtimeDir: string): Promise<void> {
   };
   for (const [program, path] of await findTools()) {
     copy(path, program);
-    for (const [, library = ''] of (await runProgram(['ldd', path])).matchAll(/(\/\S+) \(0x/g))
+    for (const [, library = ''] of (await runHostTool(['ldd', path])).matchAll(/(\/\S+) \(0x/g))
       copy(library, /\/ld[-.\w]*\.so/.test(library) ? 'ld.so' : basename(library));
   }
-  await runProgram(['sync', '--file-system', fresh]);
+  await runHostTool(['sync', '--file-system', fresh]);
   renameSync(fresh, dir);
 }

@@ -4,7 +4,7 @@ import { errorMessage } from '@flotilla/base';
 import type { OciRuntime } from '../../local/container-files.js';
 import { RuntimeError } from '../../runtime.js';
 import { openKubepodsCgroup, removeKubepodsCgroup } from '../cgroups.js';
-import { findPrograms, runProgram } from '../run-program.js';
+import { findPrograms, runHostTool } from '../host-tools.js';
 import { isSystemFault } from '../system-fault.js';
 import { type Host, readHost } from './host.js';
 import { OciEngine } from './oci-engine.js';
@@ -70,7 +70,7 @@ function candidates(choice: string, imageDir: string | undefined): ReadonlySet<s
 }
 
 async function describe(path: string): Promise<Omit<OciRuntime, 'usesCgroups'>> {
-  const [banner, help] = await Promise.all([runProgram([path, '--version']), runProgram([path, 'run', '--help'])]);
+  const [banner, help] = await Promise.all([runHostTool([path, '--version']), runHostTool([path, 'run', '--help'])]);
   const [, name, version = ''] = /^(\w+) version v?(\S+)/.exec(banner) ?? [];
   if (name !== 'runc' && name !== 'crun') throw new RuntimeError('it is neither runc nor crun');
   return { path, name, version, canKeep: help.includes('--keep') };

@@ -8,9 +8,9 @@ import type { Command } from '../../local/exec.js';
 import { readStat, signalQuietly } from '../../local/proc.js';
 import { RuntimeError } from '../../runtime.js';
 import type { Bundle, Engine } from '../engine.js';
+import { programEnvironment, runHostTool } from '../host-tools.js';
 import { launchFile } from '../launch-scripts.js';
 import { pidFile, readRuntimeError, runtimeLogFile } from '../parent-files.js';
-import { programEnvironment, runProgram } from '../run-program.js';
 import { configFile, type Spec, type SpecResources, stagedName, stagedPath } from './spec.js';
 
 const relayProgram = fileURLToPath(new URL('./terminal-relay.js', import.meta.url));
@@ -89,7 +89,7 @@ export class OciEngine implements Engine {
 
   async update({ dir, record }: ContainerProcess, resources: SpecResources): Promise<void> {
     writeJson(dir, 'resources.json', resources);
-    await runProgram([...this.#program(dir), 'update', '--resources', join(dir, 'resources.json'), record.id]);
+    await runHostTool([...this.#program(dir), 'update', '--resources', join(dir, 'resources.json'), record.id]);
   }
 
   #program(dir: string, log?: string): readonly string[] {

@@ -6,8 +6,8 @@ import { errorMessage } from '@flotilla/base';
 import { writeJson } from '../../local/container-files.js';
 import { RuntimeError } from '../../runtime.js';
 import type { Bundle } from '../engine.js';
+import { runHostTool } from '../host-tools.js';
 import { readFailure } from '../parent-files.js';
-import { runProgram } from '../run-program.js';
 import { containerSpec } from './container-spec.js';
 import type { Host } from './host.js';
 import { plainContainer } from './plain-container.js';
@@ -60,5 +60,5 @@ export async function withTrialBundle(host: Host, run: (bundle: Bundle) => Promi
 
 /** Runs a test container's command in a private mount namespace, so that none of its mounts can appear in the directory that is deleted afterwards. */
 export async function runIsolated(command: readonly string[]): Promise<void> {
-  await runProgram(['unshare', '--mount', ...(process.getuid?.() === 0 ? [] : ['--map-root-user']), ...command]);
+  await runHostTool(['unshare', '--mount', ...(process.getuid?.() === 0 ? [] : ['--map-root-user']), ...command]);
 }

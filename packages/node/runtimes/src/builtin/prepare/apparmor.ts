@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { readText } from '../../local/container-files.js';
 import { type ContainerSecurity, RuntimeError } from '../../runtime.js';
-import { findPrograms, runProgram } from '../run-program.js';
+import { findPrograms, runHostTool } from '../host-tools.js';
 
 const defaultName = 'flotilla-default';
 const loadedProfiles = '/sys/kernel/security/apparmor/profiles';
@@ -40,7 +40,7 @@ profile ${defaultName} flags=(attach_disconnected,mediate_deleted) {
 export async function enableAppArmor(): Promise<boolean> {
   const [parser] = findPrograms('apparmor_parser');
   if (parser === undefined || !existsSync(loadedProfiles)) return false;
-  if (!isLoaded(defaultName)) await runProgram([parser, '--replace', '--skip-cache'], { input: defaultProfile() });
+  if (!isLoaded(defaultName)) await runHostTool([parser, '--replace', '--skip-cache'], { input: defaultProfile() });
   return true;
 }
 

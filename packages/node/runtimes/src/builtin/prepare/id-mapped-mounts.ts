@@ -1,8 +1,8 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { volumeAccess } from '../../volume-access/volume-access.js';
+import { runHostTool } from '../host-tools.js';
 import { rootfsName, stagedName, stagedPath } from '../oci/spec.js';
-import { runProgram } from '../run-program.js';
 
 /**
  * The mounts of a container in a user namespace, collected in one directory of its bundle. The pod's root cannot enter the
@@ -24,7 +24,7 @@ export class MountStage {
     // Create an empty directory at the root file system's path, because `runc exec` changes to that path in
     // the host's mount namespace.
     mkdirSync(join(stagedPath, rootfsName), { recursive: true });
-    await runProgram(['mount', '-n', '-t', 'tmpfs', '-o', 'mode=711,size=64k', '--make-private', 'staged', dir]);
+    await runHostTool(['mount', '-n', '-t', 'tmpfs', '-o', 'mode=711,size=64k', '--make-private', 'staged', dir]);
     return new MountStage(dir, userNamespace);
   }
 

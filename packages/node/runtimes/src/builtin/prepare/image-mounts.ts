@@ -4,8 +4,8 @@ import type { StoredImage } from '@flotilla/images';
 import { pathExists } from '@flotilla/system';
 import { entryAt } from '../../resolve-in-root.js';
 import { type Mount, RuntimeError } from '../../runtime.js';
+import { runHostTool } from '../host-tools.js';
 import type { Host } from '../oci/host.js';
-import { runProgram } from '../run-program.js';
 import { pathInRootfs } from './rootfs.js';
 
 /** A read-only overlayfs needs two layers. This empty top layer also sets the root directory's mode. */
@@ -70,7 +70,7 @@ async function mountLayers(layers: readonly string[], target: string, request: I
   const descriptor = openSync(bundle, 'r');
   try {
     const mount = ['mount', '-n', '-t', 'overlay', '-o', options.join(','), 'overlay', target];
-    await runProgram(mount, { cwd: layersDir, descriptors: [descriptor] });
+    await runHostTool(mount, { cwd: layersDir, descriptors: [descriptor] });
   } finally {
     closeSync(descriptor);
   }

@@ -2,9 +2,9 @@ import { chmodSync, chownSync, closeSync, mkdirSync, openSync, readFileSync } fr
 import { join } from 'node:path';
 import { entryAt, resolveInRoot } from '../../resolve-in-root.js';
 import { RuntimeError } from '../../runtime.js';
+import { runHostTool } from '../host-tools.js';
 import { type Host, kernelAtLeast } from '../oci/host.js';
 import { rootfsName } from '../oci/spec.js';
-import { runProgram } from '../run-program.js';
 
 /** The directory of a bundle that holds all that the container writes. */
 export const writableName = 'writable';
@@ -44,7 +44,7 @@ export async function mountRootfs(bundle: string, layers: Layers, host: Host, se
   const descriptor = openSync(bundle, 'r');
   try {
     const mount = ['mount', '-n', '-t', 'overlay', '-o', options.join(','), 'overlay', rootfs];
-    await runProgram(mount, { cwd: layers.dir, descriptors: [descriptor] });
+    await runHostTool(mount, { cwd: layers.dir, descriptors: [descriptor] });
   } finally {
     closeSync(descriptor);
   }

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { type ContainerSecurity, type Mount, RuntimeError } from '../../runtime.js';
+import { runHostTool } from '../host-tools.js';
 import type { SpecInput } from '../oci/container-spec.js';
-import { runProgram } from '../run-program.js';
 
 /**
  * The labels of a container that sets `seLinuxOptions`, with the types of the container-selinux policy as defaults. Other containers
@@ -22,5 +22,5 @@ export function seLinuxLabels({ seLinux, privileged }: ContainerSecurity, podUid
 /** Gives the container's label to the volumes that ask for it. */
 export async function relabel(mounts: readonly Mount[], label: string): Promise<void> {
   const paths = mounts.filter(({ selinuxRelabel }) => selinuxRelabel).map(({ hostPath }) => hostPath);
-  if (paths.length > 0) await runProgram(['chcon', '--recursive', '--no-dereference', '--', label, ...paths]);
+  if (paths.length > 0) await runHostTool(['chcon', '--recursive', '--no-dereference', '--', label, ...paths]);
 }

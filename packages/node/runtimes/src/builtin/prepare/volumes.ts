@@ -6,10 +6,10 @@ import { entryAt } from '../../resolve-in-root.js';
 import type { Mount } from '../../runtime.js';
 import { volumeAccess } from '../../volume-access/volume-access.js';
 import { copyCommand } from '../coreutils.js';
+import { runHostTool } from '../host-tools.js';
 import type { Host } from '../oci/host.js';
 import type { ResolvedMount } from '../oci/mounts.js';
 import { rootfsName } from '../oci/spec.js';
-import { runProgram } from '../run-program.js';
 import { pathInRootfs, writableName } from './rootfs.js';
 
 /** A directory for each `VOLUME` at which the pod mounts nothing, with the image's content. It lives as long as the container. */
@@ -41,7 +41,7 @@ export async function copyDeclaredVolumes(
 async function copyEntry(source: string, target: string): Promise<void> {
   const staging = `${target}.new`;
   mkdirSync(staging);
-  await runProgram(copyCommand(dirname(source), [basename(source)], staging));
+  await runHostTool(copyCommand(dirname(source), [basename(source)], staging));
   renameSync(join(staging, basename(source)), target);
   rmdirSync(staging);
 }

@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { ConfigError, defined } from '@flotilla/base';
@@ -12,7 +11,7 @@ import {
   type StateDir,
 } from '@flotilla/cluster';
 import { systemClock } from '@flotilla/process';
-import { isOnOwnDisk, pathExists, refuseDanglingLink } from '@flotilla/system';
+import { isOnOwnDisk, noTimeout, ProgramFailed, pathExists, refuseDanglingLink, runProgramSync } from '@flotilla/system';
 
 /**
  * The revision bump of a restore. It exceeds what a cluster writes after a snapshot, so that running nodes do not
@@ -205,10 +204,12 @@ export function localMembers(state: StateDir, command: string): { saved: SavedCl
  * @throws ConfigError with its standard error if it fails
  */
 export function runStoreCommand(...args: readonly string[]): string {
-  const [executable, ...leading] = flotillaCommand;
-  const { status, signal, stdout, stderr } = spawnSync(executable, [...leading, 'store', ...args], { encoding: 'utf8' });
-  // The terminal signals the child too, which says nothing about the member's data.
-  if (signal === 'SIGINT' || signal === 'SIGHUP') throw new Error(`interrupted by ${signal}`);
-  if (status !== 0) throw new ConfigError(stderr.trim().replace(/^Error: /, ''));
-  return stdout;
+  try {
+    return runProgramSync([...flotillaCommand, 'store', ...args], { timeoutMs: noTimeout }).stdout;
+  } catch (error) {
+    if (!(error instanceof ProgramFailed)) throw error;
+    // The terminal signals the child too, which says nothing about the member's data.
+    if (error.signal === 'SIGINT' || error.signal === 'SIGHUP') throw new Error(`interrupted by ${error.signal}`);
+    throw new ConfigError(error.detail.replace(/^Error: /, ''));
+  }
 }

@@ -1,7 +1,7 @@
-import { spawnSync } from 'node:child_process';
 import { flotillaCommand, placeOf, type SavedCluster, type StateDir } from '@flotilla/cluster';
 import { onlyCopies } from '@flotilla/operations';
 import { withProgress } from '@flotilla/process';
+import { failureDetail, runProgramSync } from '@flotilla/system';
 import { removeHostsEntry } from '../../local/hosts-entry.js';
 import { localVolumes } from '../../local/local-volumes.js';
 import type { NamedStep, Print } from '../../local/operation.js';
@@ -10,6 +10,9 @@ import { stopCluster } from '../../local/stop-cluster.js';
 import { deletionReport } from './delete-state.js';
 import { leaveCluster } from './leave-cluster.js';
 import { wipe } from './wipe.js';
+
+/** The cleanup runs a series of programs, each with its own deadline. */
+const cleanupTimeoutMs = 600_000;
 
 /**
  * Removes this machine from its cluster, and deletes its state.
@@ -46,14 +49,14 @@ export function resetSteps(
       id: 'cleanup',
       title: 'Remove the rules and routes of Services and pods',
       run() {
-        const { status, stderr, error } = spawnSync(flotillaCommand[0], [...flotillaCommand.slice(1), 'proxy', '--cleanup'], {
-          encoding: 'utf8',
-        });
-        if (status === 0) print('[reset] Removed rules and routes of Services and pods');
-        else
+        try {
+          runProgramSync([...flotillaCommand, 'proxy', '--cleanup'], { timeoutMs: cleanupTimeoutMs });
+          print('[reset] Removed rules and routes of Services and pods');
+        } catch (error) {
           print(
-            `[reset] Warning: failed to remove the rules and routes of Services and pods (${error?.message ?? stderr.trim()}); run "flotilla proxy --cleanup", or reboot`,
+            `[reset] Warning: failed to remove the rules and routes of Services and pods (${failureDetail(error)}); run "flotilla proxy --cleanup", or reboot`,
           );
+        }
         if (saved?.machine !== undefined) removeHostsEntry();
       },
     },

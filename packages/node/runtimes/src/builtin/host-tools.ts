@@ -1,6 +1,6 @@
-import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { basename, isAbsolute, join } from 'node:path';
+import { failureDetail, noTimeout, runProgram } from '@flotilla/system';
 import { programTimeoutMs } from '../limits.js';
 import { RuntimeError } from '../runtime.js';
 import { defaultPath } from './oci/container-spec.js';
@@ -30,26 +30,11 @@ export function findPrograms(name: string): readonly string[] {
  * @returns its standard output
  * @throws RuntimeError with its standard error
  */
-export function runProgram([file = '', ...args]: readonly string[], options: ProgramOptions = {}): Promise<string> {
-  const { input, cwd = '/', descriptors = [] } = options;
-  return new Promise((resolve, reject) => {
-    const child = spawn(file, args, {
-      cwd,
-      env: programEnvironment(),
-      stdio: [input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe', ...descriptors],
-      signal: options.signal ?? AbortSignal.timeout(programTimeoutMs),
-      killSignal: 'SIGKILL',
-    });
-    const output = { stdout: '', stderr: '' };
-    for (const name of ['stdout', 'stderr'] as const)
-      child[name]?.setEncoding('utf8').on('data', (text: string) => {
-        output[name] += text;
-      });
-    const fail = (why: string) => reject(new RuntimeError(`${basename(file)} failed: ${why}`));
-    child.once('error', (error) => fail(error.message));
-    child.once('close', (code, signal) =>
-      code === 0 ? resolve(output.stdout) : fail(output.stderr.trim() || `status ${code ?? signal}`),
-    );
-    child.stdin?.on('error', () => {}).end(input); // if the program closes stdin early, its exit status reports the failure
-  });
+export async function runHostTool(command: readonly string[], options: ProgramOptions = {}): Promise<string> {
+  const timeoutMs = options.signal === undefined ? programTimeoutMs : noTimeout;
+  try {
+    return (await runProgram(command, { cwd: '/', env: programEnvironment(), timeoutMs, ...options })).stdout;
+  } catch (error) {
+    throw new RuntimeError(`${basename(command[0] ?? '')} failed: ${failureDetail(error)}`);
+  }
 }
