@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { test } from 'node:test';
 import { eventually, program, requires } from '@flotilla/testing';
+import { withoutScheme } from '../testing/etcdctl-process.js';
 import { findLeader, MemberProcess, startCluster } from '../testing/process-cluster.js';
 
 const options = { timeout: 120_000, ...requires(program('etcdctl')) };
@@ -17,7 +18,11 @@ const options = { timeout: 120_000, ...requires(program('etcdctl')) };
  * stderr.
  */
 function etcdctlOn(members: readonly MemberProcess[]): (args: string) => Promise<string> {
-  const env = { ...process.env, ETCDCTL_API: '3', ETCDCTL_ENDPOINTS: members.map(({ clientUrl }) => clientUrl).join() };
+  const env = {
+    ...process.env,
+    ETCDCTL_API: '3',
+    ETCDCTL_ENDPOINTS: withoutScheme(members.map(({ clientUrl }) => clientUrl).join()),
+  };
   return (args) =>
     new Promise((resolve, reject) => {
       execFile('etcdctl', args.split(' '), { env }, (error, stdout, stderr) =>

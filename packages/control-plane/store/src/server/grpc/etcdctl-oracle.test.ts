@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import test from 'node:test';
 import { longRun, program, requires } from '@flotilla/testing';
+import { withoutScheme } from '../../testing/etcdctl-process.js';
 import { serveForTest } from '../../testing/serve-for-test.js';
 import { startEtcd } from '../../testing/start-etcd.js';
 
@@ -48,7 +49,7 @@ test('etcdctl output is the same as against etcd', {
 
 function etcdctl(url: string, command: string | readonly [command: string, input: string]): Promise<object> {
   const [line, input = ''] = typeof command === 'string' ? [command] : command;
-  const env = { ...process.env, ETCDCTL_API: '3', ETCDCTL_ENDPOINTS: url };
+  const env = { ...process.env, ETCDCTL_API: '3', ETCDCTL_ENDPOINTS: withoutScheme(url) };
   return new Promise((resolve) => {
     const child = execFile('etcdctl', line.split(' '), { env }, (error, stdout, stderr) => {
       resolve({ code: error?.code ?? 0, stdout: comparable(stdout), stderr: comparable(stderr) });

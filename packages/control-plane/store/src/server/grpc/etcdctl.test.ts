@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { after, before, test } from 'node:test';
 import { program, requires } from '@flotilla/testing';
+import { withoutScheme } from '../../testing/etcdctl-process.js';
 import { serveForTest, testTls } from '../../testing/serve-for-test.js';
 
 const options = { timeout: 30_000, ...requires(program('etcdctl')) };
@@ -94,6 +95,7 @@ test('etcdctl watch prints the events under a prefix, with previous values', opt
 test('etcdctl lists members, and reports the status, hash and health of an endpoint', options, async () => {
   assert.equal(await etcdctl('member list'), `8e9e05c52164694d, started, lone, http://127.0.0.1:2380, ${server.url}, false\n`);
   assert.match(await etcdctl('endpoint status'), /8e9e05c52164694d, 3\.5\.\d+, .*, true, false, 2, \d+, \d+/);
+  assert.ok((await etcdctl('endpoint status --cluster')).startsWith(`${server.url}, `));
   assert.match(await etcdctl('endpoint hashkv'), /, \d+\n/);
   await etcdctl('endpoint health');
   assert.equal(await etcdctl('alarm list'), '');
@@ -102,7 +104,7 @@ test('etcdctl lists members, and reports the status, hash and health of an endpo
 test('etcdctl endpoint status works without TLS', options, async () => {
   const plain = await serveForTest();
   const status = await new Promise<string>((resolve, reject) => {
-    const args = ['--endpoints', plain.url, 'endpoint', 'status'];
+    const args = ['--endpoints', withoutScheme(plain.url), 'endpoint', 'status'];
     execFile('etcdctl', args, { env: { ...process.env, ETCDCTL_API: '3' } }, (error, stdout) =>
       error ? reject(error) : resolve(stdout),
     );

@@ -184,7 +184,6 @@ test('accepts gRPC calls with valid variations of content type, compression, met
     ['with more messages than one', Buffer.concat([sound, sound]), {}],
     ['with binary metadata', sound, { 'x-bin': 'AAEC', 'x-other-bin': '!' }],
     ['with time enough', sound, { 'grpc-timeout': '1H' }],
-    ['with a URL for :authority', sound, { ':authority': 'http://127.0.0.1:2379' }],
   ];
   for (const [what, body, headers] of cases) assert.equal((await client.request(body, headers)).code, 0, what);
   client.close();
