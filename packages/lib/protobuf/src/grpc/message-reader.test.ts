@@ -14,20 +14,20 @@ function reader(encoding: 'identity' | 'gzip' = 'identity', bytesMax = 100) {
   return { messages, reader: new MessageReader(bytesMax, encoding, (message) => void messages.push(String(message))) };
 }
 
-test('MessageReader reassembles gRPC messages from chunks of any size, and returns how many bytes an incomplete message still needs', () => {
+test('MessageReader reassembles gRPC messages from chunks of any size, and counts the bytes of an incomplete one', () => {
   const bytes = Buffer.concat([framed(Buffer.from('one')), framed(Buffer.alloc(0)), framed(Buffer.from('three'))]);
   for (let size = 1; size <= bytes.length; size++) {
     const { messages, reader: read } = reader();
-    let lacks = 0;
-    for (let at = 0; at < bytes.length; at += size) lacks = read.push(bytes.subarray(at, at + size));
+    for (let at = 0; at < bytes.length; at += size) read.push(bytes.subarray(at, at + size));
     assert.deepEqual(messages, ['one', '', 'three'], `${size} at a time`);
-    assert.equal(lacks, 0);
+    assert.equal(read.heldBytes, 0);
   }
   const { reader: read } = reader();
-  assert.deepEqual(
-    [read.push(bytes.subarray(0, 2)), read.push(bytes.subarray(2, 6)), read.push(bytes.subarray(6, 20))],
-    [3, 2, 3],
-  );
+  const heldAfter = (start: number, end: number) => {
+    read.push(bytes.subarray(start, end));
+    return read.heldBytes;
+  };
+  assert.deepEqual([heldAfter(0, 2), heldAfter(2, 6), heldAfter(6, 20)], [2, 6, 7]);
 });
 
 test('decompresses gzip messages up to the size limit', () => {

@@ -20,21 +20,28 @@ export class MessageReader {
     this.#onMessage = onMessage;
   }
 
+  /** How much of an incomplete message has arrived. */
+  get heldBytes(): number {
+    return this.#partsBytes;
+  }
+
   /**
    * Processes a chunk of the body. Messages passed to `onMessage` may be views of `bytes`.
-   * @returns the bytes still missing from the current message; 0 if none is incomplete
    * @throws GrpcError, and errors from `onMessage`
    */
-  push(bytes: Buffer): number {
+  push(bytes: Buffer): void {
     let rest = this.#join(bytes);
-    if (rest === undefined) return this.#wantedBytes - this.#partsBytes;
+    if (rest === undefined) return;
     while (rest.length >= prefixBytes) {
       const end = prefixBytes + this.#lengthOf(rest);
-      if (rest.length < end) return this.#keep(rest, end);
+      if (rest.length < end) {
+        this.#keep(rest, end);
+        return;
+      }
       this.#onMessage(this.#unpack(rest[0] ?? 0, rest.subarray(prefixBytes, end)));
       rest = rest.subarray(end);
     }
-    return rest.length === 0 ? 0 : this.#keep(rest, prefixBytes);
+    if (rest.length > 0) this.#keep(rest, prefixBytes);
   }
 
   /** @returns all buffered bytes; undefined while the current message is incomplete */
@@ -49,11 +56,10 @@ export class MessageReader {
     return joined;
   }
 
-  #keep(rest: Buffer, wantedBytes: number): number {
+  #keep(rest: Buffer, wantedBytes: number): void {
     this.#parts = [rest];
     this.#partsBytes = rest.length;
     this.#wantedBytes = wantedBytes;
-    return wantedBytes - rest.length;
   }
 
   #lengthOf(message: Buffer): number {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { connect } from 'node:net';
 import test from 'node:test';
 import type { AbortSignalLike } from '@flotilla/base';
@@ -201,9 +202,7 @@ test('closes a connection that sends invalid frames, without affecting others', 
   await withServer({}, async (client, { port }) => {
     const socket = connect(port, '127.0.0.1');
     socket.write('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\nGET / HTTP/1.1\r\n\r\n');
-    let said = Buffer.alloc(0);
-    for await (const chunk of socket) said = Buffer.concat([said, chunk as Buffer]);
-    assert.match(said.toString('latin1'), /frame of \d+ bytes is too large$/, 'the reason is the last word');
+    await once(socket.resume(), 'close');
     await client.call(`${kv}/Put`, { key: bytes('a') });
   });
 });

@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { silentLogger } from '@flotilla/base';
 import { GrpcError } from '@flotilla/protobuf/grpc-wire';
-import { HpackDecoder } from './http2/hpack-decoder.js';
-import { errorTrailersOnly } from './status.js';
+import { endWithError } from './status.js';
 import { parseTimeoutMs } from './timeout.js';
 
 test('parses grpc-timeout values and rejects malformed ones', () => {
@@ -33,8 +32,8 @@ test('percent-encodes grpc-message', () => {
     '‘€’': '%E2%80%98%E2%82%AC%E2%80%99',
   };
   for (const [text, encoded] of Object.entries(cases)) {
-    const headers = new HpackDecoder().decode(errorTrailersOnly(new GrpcError('InvalidArgument', text), silentLogger)) ?? [];
-    const found = Object.fromEntries(headers.map(({ name, value }) => [name, value]));
+    const found: Record<string, unknown> = {};
+    endWithError({ end: (status) => Object.assign(found, status) }, new GrpcError('InvalidArgument', text), silentLogger);
     assert.deepEqual([found['grpc-status'], found['grpc-message']], ['3', encoded ?? text]);
   }
 });

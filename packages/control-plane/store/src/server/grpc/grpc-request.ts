@@ -1,6 +1,5 @@
+import type { IncomingHttpHeaders } from 'node:http2';
 import { GrpcError } from '@flotilla/protobuf/grpc-wire';
-import type { Header } from './http2/hpack-decoder.js';
-import { findHeader, type RequestHead } from './http2/request-head.js';
 import { HttpError } from './status.js';
 import { parseTimeoutMs } from './timeout.js';
 
@@ -15,31 +14,23 @@ export interface GrpcRequest {
 }
 
 /** @throws HttpError if the request is not a gRPC request */
-export function checkGrpc({ method, headers }: RequestHead): void {
+export function checkGrpc({ ':method': method, 'content-type': contentType = '' }: IncomingHttpHeaders): void {
   if (method !== 'POST') throw new HttpError(405, `:method ${method}, which should be POST`);
-  const contentType = findHeader(headers, 'content-type') ?? '';
   if (/^application\/grpc(?:[+;]|$)/.test(contentType)) return;
   throw new HttpError(415, `invalid gRPC request content-type ${JSON.stringify(contentType)}`);
 }
 
 /** @throws GrpcError */
-export function grpcRequest(headers: readonly Header[]): GrpcRequest {
-  let encoding = 'identity';
-  let timeout: string | undefined;
-  let token: string | undefined;
-  let requiresLeader = false;
-  let traceparent: string | undefined;
-  for (const { name, value } of headers) {
-    if (name === 'grpc-encoding') encoding = value;
-    else if (name === 'grpc-timeout') timeout = value;
-    else if (name === 'hasleader') requiresLeader = value === 'true';
-    else if (name === 'traceparent') traceparent = value;
-    else if (name === 'token' || (name === 'authorization' && token === undefined)) token = value;
-  }
+export function grpcRequest(headers: IncomingHttpHeaders): GrpcRequest {
+  const text = (name: string) => headers[name]?.toString();
+  const encoding = text('grpc-encoding') ?? 'identity';
+  const timeout = text('grpc-timeout');
   if (encoding !== 'identity' && encoding !== 'gzip') {
     throw new GrpcError('Unimplemented', `grpc: Decompressor is not installed for grpc-encoding ${JSON.stringify(encoding)}`);
   }
   const timeoutMs = timeout === undefined ? undefined : parseTimeoutMs(timeout);
   if (timeout !== undefined && timeoutMs === undefined) throw new GrpcError('Internal', `malformed grpc-timeout: ${timeout}`);
-  return { encoding, timeoutMs, token, requiresLeader, traceparent };
+
+  const token = text('token') ?? text('authorization');
+  return { encoding, timeoutMs, token, requiresLeader: text('hasleader') === 'true', traceparent: text('traceparent') };
 }

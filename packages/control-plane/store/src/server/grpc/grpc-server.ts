@@ -1,19 +1,36 @@
+import { type IncomingHttpHeaders, performServerHandshake, type ServerHttp2Session, type ServerOptions } from 'node:http2';
 import type { Socket } from 'node:net';
 import type { Clock, Logger } from '@flotilla/base';
 import { commonNameOf } from '../auth/common-name.js';
 import type { ClientService } from '../client-service.js';
+import { CallStream } from './call-stream.js';
 import { checkGrpc, grpcRequest } from './grpc-request.js';
-import { Http2Connection } from './http2/connection.js';
-import { connectionUnsentBytesMax, goAwayGraceMs } from './http2/limits.js';
-import type { RequestHead } from './http2/request-head.js';
-import type { Stream, StreamListener } from './http2/stream.js';
 import type { CallContext } from './incoming-call.js';
 import { LeaderMonitor } from './leader-monitor.js';
+import {
+  concurrentStreamsMax,
+  connectionWindowBytes,
+  goAwayGraceMs,
+  headerListBytesMax,
+  sessionMegabytesMax,
+  streamResets,
+  streamWindowBytes,
+} from './limits.js';
 import { Methods } from './methods.js';
-import { FlushScheduler, SocketOutput } from './socket-output.js';
-import { errorTrailersOnly } from './status.js';
+import { endWithError } from './status.js';
 import { StreamCall } from './stream-call.js';
 import { UnaryCall } from './unary-call.js';
+
+const sessionOptions: ServerOptions = {
+  settings: {
+    maxConcurrentStreams: concurrentStreamsMax,
+    maxHeaderListSize: headerListBytesMax,
+    initialWindowSize: streamWindowBytes,
+  },
+  maxSessionMemory: sessionMegabytesMax,
+  streamResetBurst: streamResets.burst,
+  streamResetRate: streamResets.perSecond,
+};
 
 export interface GrpcServer {
   /** Takes over an HTTP/2 connection. The client preface must still be unread. */
@@ -32,10 +49,9 @@ export function createGrpcServer(service: ClientService, clock: Clock, log: Logg
 }
 
 class Server implements GrpcServer {
-  readonly #shared: Omit<CallContext, 'commonName'>;
+  readonly #shared: Omit<CallContext, 'commonName' | 'incomplete'>;
   readonly #methods: Methods;
-  readonly #turns: FlushScheduler;
-  readonly #connections = new Map<Socket, Http2Connection>();
+  readonly #connections = new Map<Socket, ServerHttp2Session>();
   #closing = false;
 
   constructor(service: ClientService, clock: Clock, log: Logger, electionMs: number) {
@@ -43,60 +59,32 @@ class Server implements GrpcServer {
     const leaderMonitor = new LeaderMonitor(hasLeader, clock, electionMs);
     this.#shared = { service, clock, log, streams: new Set(), leaderMonitor };
     this.#methods = new Methods(service.metrics.calls);
-    this.#turns = new FlushScheduler(service.metrics.grpcTraffic);
   }
 
   accept(socket: Socket): void {
-    if (this.#closing) {
+    if (this.#closing || socket.destroyed) {
       socket.destroy();
       return;
     }
 
     const { clock, log, service } = this.#shared;
-    const { grpcTraffic } = service.metrics;
-    const output = new SocketOutput(socket, this.#turns);
-    const context = { ...this.#shared, commonName: commonNameOf(socket) };
-    const connection = new Http2Connection({
-      output,
-      monotonicMs: () => clock.monotonicMs(),
-      onRequest: (stream, head) => this.#open(context, stream, head),
-      onError: (error) => log.debug({ err: error, peer: socket.remoteAddress }, 'HTTP/2 protocol error from client'),
-    });
-    this.#connections.set(socket, connection);
+    const context = { ...this.#shared, commonName: commonNameOf(socket), incomplete: { bytes: 0 } };
+    const peer = socket.remoteAddress;
+    const session = performServerHandshake(socket, sessionOptions);
+    session.setLocalWindowSize(connectionWindowBytes);
+    session.on('error', (error) => log.debug({ err: error, peer }, 'HTTP/2 connection failed'));
+    session.on('stream', (stream, headers) =>
+      open(context, this.#methods, new CallStream(stream, service.metrics.grpcTraffic, clock), headers),
+    );
 
-    socket.on('data', (chunk: Buffer) => {
-      grpcTraffic.receivedBytes += chunk.length;
-      connection.receive(chunk);
-      if (output.unsentBytes > connectionUnsentBytesMax) socket.pause();
-    });
-    socket.on('drain', () => {
-      connection.drain();
-      socket.resume();
-    });
-    socket.on('close', () => {
-      this.#connections.delete(socket);
-      connection.abandon();
-    });
-    socket.resume();
-  }
-
-  #open(context: CallContext, stream: Stream, head: RequestHead): StreamListener | undefined {
-    try {
-      checkGrpc(head);
-      const method = this.#methods.find(head.path);
-      const request = grpcRequest(head.headers);
-      if ('unary' in method) return new UnaryCall(context, stream, request, method);
-      return new StreamCall(context, stream, request, method);
-    } catch (error) {
-      stream.end(errorTrailersOnly(error, context.log));
-      return undefined;
-    }
+    this.#connections.set(socket, session);
+    socket.once('close', () => this.#connections.delete(socket));
   }
 
   async close(): Promise<void> {
     this.#closing = true;
     for (const call of [...this.#shared.streams]) call.stop();
-    for (const connection of this.#connections.values()) connection.leave();
+    for (const session of this.#connections.values()) session.close();
     await this.#allClosed();
     for (const socket of this.#connections.keys()) socket.destroy();
   }
@@ -112,5 +100,17 @@ class Server implements GrpcServer {
       for (const socket of this.#connections.keys()) socket.once('close', check);
       check();
     });
+  }
+}
+
+function open(context: CallContext, methods: Methods, stream: CallStream, headers: IncomingHttpHeaders): void {
+  try {
+    checkGrpc(headers);
+    const method = methods.find(headers[':path'] ?? '');
+    const request = grpcRequest(headers);
+    if ('unary' in method) new UnaryCall(context, stream, request, method);
+    else new StreamCall(context, stream, request, method);
+  } catch (error) {
+    endWithError(stream, error, context.log);
   }
 }

@@ -6,12 +6,13 @@ import type { Call } from '../etcd/call.js';
 import type { Wire } from '../etcd/wire.js';
 import { messageSlackBytes } from '../limits.js';
 import { CallSignal } from './call-signal.js';
+import type { CallStream, StreamListener } from './call-stream.js';
 import type { GrpcRequest } from './grpc-request.js';
-import type { Stream, StreamListener } from './http2/stream.js';
 import type { LeaderMonitor } from './leader-monitor.js';
+import { incompleteBytesMax } from './limits.js';
 import { DecodeError, decodeMessage } from './protobuf/decode.js';
 import type { MethodType } from './protobuf/schema.js';
-import { errorTrailers, errorTrailersOnly } from './status.js';
+import { endWithError } from './status.js';
 
 /** The state that all calls of one connection share. */
 export interface CallContext {
@@ -23,23 +24,23 @@ export interface CallContext {
   readonly leaderMonitor: LeaderMonitor;
   /** Common name of the client certificate. */
   readonly commonName: string | undefined;
+  /** The bytes that the connection's calls hold of messages whose end has not arrived. */
+  readonly incomplete: { bytes: number };
 }
 
 /** An in-flight gRPC call: reads its messages, enforces its deadline and ends it with a status. */
 export abstract class IncomingCall implements StreamListener {
   protected readonly call: Call;
-  protected readonly stream: Stream;
+  protected readonly stream: CallStream;
   protected readonly context: CallContext;
-  /** Whether the response headers have been sent. */
-  protected responded = false;
   readonly #type: MethodType;
   readonly #signal = new CallSignal();
   readonly #reader: MessageReader;
   readonly #cancelDeadline: Cancel | undefined;
-  #missingBytes = 0;
+  #incompleteBytes = 0;
 
   /** @throws StoreError if the request requires a leader and there is none */
-  constructor(context: CallContext, stream: Stream, request: GrpcRequest, type: MethodType) {
+  constructor(context: CallContext, stream: CallStream, request: GrpcRequest, type: MethodType) {
     const { service, clock, commonName } = context;
     const { token, encoding, timeoutMs, requiresLeader, traceparent } = request;
     if (requiresLeader && service.member.status().leader === 0n) throw storeErrors.noLeader();
@@ -51,6 +52,7 @@ export abstract class IncomingCall implements StreamListener {
     const bytesMax = service.requestBytesMax + messageSlackBytes;
     this.#reader = new MessageReader(bytesMax, encoding, (message) => this.onMessage(this.#decode(message)));
     this.#cancelDeadline = timeoutMs === undefined ? undefined : clock.after(timeoutMs, () => this.#expire());
+    stream.listener = this;
   }
 
   /** Handles a client message. A thrown error ends the call. */
@@ -64,41 +66,47 @@ export abstract class IncomingCall implements StreamListener {
 
   abstract drained(): void;
 
-  data(bytes: Buffer): number {
+  data(bytes: Buffer): void {
     this.#guard(() => {
-      this.#missingBytes = this.#reader.push(bytes);
+      this.#reader.push(bytes);
+      if (this.stream.ended) return;
+      this.#hold(this.#reader.heldBytes);
+      if (this.#incompleteBytes > 0 && this.context.incomplete.bytes > incompleteBytesMax)
+        throw new GrpcError('ResourceExhausted', 'too many large requests are arriving on this connection; send fewer at once');
     });
-    return this.#missingBytes;
   }
 
   end(): void {
     this.#guard(() => {
-      if (this.#missingBytes > 0) throw new GrpcError('Unknown', 'unexpected EOF');
+      if (this.#incompleteBytes > 0) throw new GrpcError('Unknown', 'unexpected EOF');
       this.onRequestsEnded();
     });
   }
 
   closed(): void {
+    this.#hold(0);
     this.#cancelDeadline?.();
     this.#signal.abort();
     this.onClosed();
   }
 
   protected fail(error: unknown): void {
-    const { log } = this.context;
-    this.stream.end(this.responded ? errorTrailers(error, log) : errorTrailersOnly(error, log));
+    endWithError(this.stream, error, this.context.log);
   }
 
   protected get responseType(): MethodType['response'] {
     return this.#type.response;
   }
 
+  #hold(bytes: number): void {
+    this.context.incomplete.bytes += bytes - this.#incompleteBytes;
+    this.#incompleteBytes = bytes;
+  }
+
   #guard(work: () => void): void {
-    if (this.stream.ended) return;
     try {
       work();
     } catch (error) {
-      this.#missingBytes = 0;
       this.fail(error);
     }
   }

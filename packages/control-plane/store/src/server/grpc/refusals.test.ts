@@ -1,15 +1,11 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { createServer } from 'node:net';
 import test, { after, before } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { program, requires } from '@flotilla/testing';
 import { assertOk, framed, keyHex, put, RawClient, range } from '../../testing/raw-client.js';
 import { serveForTest } from '../../testing/serve-for-test.js';
 import { startEtcd } from '../../testing/start-etcd.js';
-import { Http2Connection } from './http2/connection.js';
-import type { Header } from './http2/hpack-decoder.js';
-import { FlushScheduler, SocketOutput } from './socket-output.js';
 
 let server: Awaited<ReturnType<typeof serveForTest>>;
 before(async () => {
@@ -205,35 +201,6 @@ test('reassembles a message from many DATA frames', { timeout: 30_000 }, async (
   const answer = assertOk(await client.request(framed('0a016b'), { ':path': range }));
   assert.ok(answer.includes(value), 'in one piece');
   client.close();
-});
-
-test('decodes every printable character that Node.js’s HPACK encoder sends', { timeout: 30_000 }, async () => {
-  const seen: Header[] = [];
-  const listener = createServer((socket) => {
-    const output = new SocketOutput(socket, new FlushScheduler({ sentBytes: 0 }));
-    const onRequest = (stream: { reset(code: number): void }, head: { headers: readonly Header[] }) => {
-      seen.push(...head.headers);
-      stream.reset(8);
-      return undefined;
-    };
-    const connection = new Http2Connection({ output, monotonicMs: () => 0, onRequest, onError: assert.fail });
-    socket.on('data', (chunk: Buffer) => connection.receive(chunk));
-    socket.on('error', () => {}); // Ignore socket errors, because the test client disconnects abruptly.
-  }).listen(0, '127.0.0.1');
-  await new Promise((resolve) => listener.once('listening', resolve));
-  const address = listener.address();
-  assert.ok(typeof address === 'object' && address !== null);
-  const client = new RawClient(`http://127.0.0.1:${address.port}`);
-  const printable = Array.from({ length: 255 - 0x21 }, (_, i) => String.fromCharCode(i + 0x21)).filter(
-    (c) => c < '\x7f' || c > '\xa0',
-  );
-  const values = [printable.join(''), ...printable, 'a b', 'x'.repeat(10_000)];
-  for (const value of values) {
-    await client.request(undefined, { 'x-value': value });
-    assert.equal(seen.findLast(({ name }) => name === 'x-value')?.value, value);
-  }
-  client.close();
-  listener.close();
 });
 
 test('curl gets 415 and an explanation for a non-gRPC content type', {

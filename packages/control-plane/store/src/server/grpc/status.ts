@@ -2,7 +2,7 @@ import { errorMessage, type Logger } from '@flotilla/base';
 import { isStoreError } from '@flotilla/mvcc';
 import { encodeStatusMessage, GrpcError } from '@flotilla/protobuf/grpc-wire';
 import { grpcCodeOf } from '../etcd/errors.js';
-import { encodeHeaders } from './http2/hpack-encoder.js';
+import type { CallStream } from './call-stream.js';
 
 /** An HTTP-level error, for a request that is not valid gRPC. */
 export class HttpError extends GrpcError {
@@ -14,38 +14,15 @@ export class HttpError extends GrpcError {
   }
 }
 
-const contentType = ['content-type', 'application/grpc'] as const;
+/** The status of a successful call. */
+export const okStatus = { 'grpc-status': '0' } as const;
 
-/** The headers of every response that has a body. */
-export const responseHeaders: Buffer = encodeHeaders([[':status', '200'], contentType]);
-
-/** The trailers of a successful call. */
-export const okTrailers: Buffer = encodeHeaders([['grpc-status', '0']]);
-
-/** The trailers-only response of a successful call without messages. */
-export const okTrailersOnly: Buffer = encodeHeaders([[':status', '200'], contentType, ['grpc-status', '0']]);
-
-/** Encodes the error trailers of a call whose response headers have been sent. */
-export function errorTrailers(error: unknown, log: Logger): Buffer {
-  return encodeHeaders(statusHeaders(error, log));
-}
-
-/** Encodes a trailers-only error response. */
-export function errorTrailersOnly(error: unknown, log: Logger): Buffer {
-  const status = error instanceof HttpError ? error.httpStatus : 200;
-  return encodeHeaders([
-    [':status', String(status)],
-    contentType,
-    ['grpc-accept-encoding', 'identity,gzip'],
-    ...statusHeaders(error, log),
-  ]);
-}
-
-function statusHeaders(error: unknown, log: Logger): readonly (readonly [string, string])[] {
-  return [
-    ['grpc-status', String(codeOf(error, log))],
-    ['grpc-message', encodeStatusMessage(error instanceof GrpcError ? error.details : errorMessage(error))],
-  ];
+export function endWithError(stream: Pick<CallStream, 'end'>, error: unknown, log: Logger): void {
+  const message = encodeStatusMessage(error instanceof GrpcError ? error.details : errorMessage(error));
+  stream.end(
+    { 'grpc-status': String(codeOf(error, log)), 'grpc-message': message },
+    { ':status': error instanceof HttpError ? error.httpStatus : 200, 'grpc-accept-encoding': 'identity,gzip' },
+  );
 }
 
 /** Returns the gRPC status code of an error. Unexpected errors are logged. */

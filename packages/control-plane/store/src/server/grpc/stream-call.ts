@@ -2,12 +2,12 @@ import type { Cancel } from '@flotilla/base';
 import { storeErrors } from '@flotilla/mvcc';
 import type { StreamSession } from '../etcd/call.js';
 import type { Wire } from '../etcd/wire.js';
+import type { CallStream } from './call-stream.js';
 import type { GrpcRequest } from './grpc-request.js';
-import type { Stream } from './http2/stream.js';
 import { type CallContext, IncomingCall } from './incoming-call.js';
 import type { StreamMethod } from './methods.js';
 import { encodeEach, encodeFramed } from './protobuf/encode.js';
-import { okTrailers, okTrailersOnly, responseHeaders } from './status.js';
+import { okStatus } from './status.js';
 
 /** A streaming gRPC call. */
 export class StreamCall extends IncomingCall {
@@ -15,12 +15,12 @@ export class StreamCall extends IncomingCall {
   #closed = false;
   #forget: Cancel | undefined;
 
-  constructor(context: CallContext, stream: Stream, request: GrpcRequest, method: StreamMethod) {
+  constructor(context: CallContext, stream: CallStream, request: GrpcRequest, method: StreamMethod) {
     super(context, stream, request, method);
     const sink = {
       send: (message: Wire) => this.#write(() => encodeFramed(this.responseType, message)),
       sendEach: (own: readonly Wire[], shared: Wire) => this.#write(() => encodeEach(this.responseType, own, shared)),
-      end: () => stream.end(this.responded ? okTrailers : okTrailersOnly),
+      end: () => stream.end(okStatus),
       fail: (error: unknown) => this.fail(error),
     };
     this.#session = method.stream(this.call, sink, context.clock);
@@ -33,11 +33,7 @@ export class StreamCall extends IncomingCall {
   }
 
   #write(encode: () => Buffer): boolean {
-    if (this.#closed || this.stream.ended) return true;
-    const encoded = encode();
-    if (!this.responded) this.stream.respond(responseHeaders);
-    this.responded = true;
-    return this.stream.write(encoded);
+    return this.stream.ended || this.stream.write(encode());
   }
 
   protected onMessage(message: Wire): void {
@@ -49,7 +45,6 @@ export class StreamCall extends IncomingCall {
   }
 
   protected onClosed(): void {
-    if (this.#closed) return;
     this.#closed = true;
     this.context.streams.delete(this);
     this.#forget?.();
@@ -63,10 +58,5 @@ export class StreamCall extends IncomingCall {
   /** Fails the call because the server is shutting down. */
   stop(): void {
     this.fail(storeErrors.stopped());
-  }
-
-  protected override fail(error: unknown): void {
-    super.fail(error);
-    this.onClosed(); // close the session now, although the trailers may be queued behind data
   }
 }

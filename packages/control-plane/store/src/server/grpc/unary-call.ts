@@ -3,12 +3,12 @@ import { GrpcError } from '@flotilla/protobuf/grpc-wire';
 import type { Operation } from '../etcd/call.js';
 import type { Wire } from '../etcd/wire.js';
 import { requestReadTimeoutMs } from '../limits.js';
+import type { CallStream } from './call-stream.js';
 import type { GrpcRequest } from './grpc-request.js';
-import type { Stream } from './http2/stream.js';
 import { type CallContext, IncomingCall } from './incoming-call.js';
 import type { UnaryMethod } from './methods.js';
 import { encodeFramed } from './protobuf/encode.js';
-import { okTrailers, responseHeaders } from './status.js';
+import { okStatus } from './status.js';
 
 /** A unary gRPC call. */
 export class UnaryCall extends IncomingCall {
@@ -16,7 +16,7 @@ export class UnaryCall extends IncomingCall {
   readonly #cancelReadTimeout: Cancel;
   #started = false;
 
-  constructor(context: CallContext, stream: Stream, request: GrpcRequest, method: UnaryMethod) {
+  constructor(context: CallContext, stream: CallStream, request: GrpcRequest, method: UnaryMethod) {
     super(context, stream, request, method);
     this.#operation = method.unary;
     this.#cancelReadTimeout = context.clock.after(requestReadTimeoutMs, () => {
@@ -32,14 +32,13 @@ export class UnaryCall extends IncomingCall {
   }
 
   async #run(message: Wire): Promise<void> {
-    this.stream.workStarted();
     try {
       const response = await this.#operation(this.call, message);
-      if (!this.stream.ended) this.stream.answer(responseHeaders, encodeFramed(this.responseType, response), okTrailers);
+      if (this.stream.ended) return;
+      this.stream.write(encodeFramed(this.responseType, response));
+      this.stream.end(okStatus);
     } catch (error) {
       if (!this.stream.ended) this.fail(error);
-    } finally {
-      this.stream.workEnded();
     }
   }
 
