@@ -1,7 +1,6 @@
 import { errorMessage } from '@flotilla/base';
 import { isInt64 } from '../exact-json.js';
 import { isNumber, isRecord, setOwnProperty } from '../json.js';
-import { base64 } from '../values/base64.js';
 import { canonicalQuantity } from '../values/quantity.js';
 import { parseTime, timeText } from '../values/time.js';
 import { modelSchema, type Scalar, type Schema } from './schema.js';
@@ -134,7 +133,7 @@ function decodeScalar(type: Scalar, input: unknown, struct: string, walk: Walk):
     case 'micro-time':
       return decodeTime(type, input);
     default:
-      if (type === 'bytes' && Array.isArray(input) && input.every(isByte)) return base64(Uint8Array.from(input));
+      if (type === 'bytes' && Array.isArray(input) && input.every(isByte)) return Uint8Array.from(input).toBase64();
       if (!isPlain(type, input)) throw wrongType(input, { type }, struct, walk);
       if (type === 'double') return Number(input);
       return type === 'bytes' ? decodeBytes(input as string) : input; // safe cast: isPlain checked for a string

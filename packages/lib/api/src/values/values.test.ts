@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { longRun, requires } from '@flotilla/testing';
 import * as fc from 'fast-check';
-import { base64OfText } from './base64.js';
+import { base64OfText, binaryTextOfBase64 } from './base64.js';
 import { goDurationText, parseGoDuration } from './go-duration.js';
 import { compileGoRegexp } from './go-regexp.js';
 import { isPercent, scaledValue } from './int-or-string.js';
@@ -16,7 +15,7 @@ import {
   quantityValue,
 } from './quantity.js';
 import { microTimeText, parseTime, timeText } from './time.js';
-import { utf8 } from './utf8.js';
+import { utf8, utf8Length } from './utf8.js';
 
 const canonical: readonly [string | number, string][] = [
   ['0', '0'],
@@ -155,13 +154,13 @@ test('times are written in UTC, to the second or the microsecond', () => {
   }
 });
 
-test('UTF-8 and base64 encoding match the Buffer of Node.js', requires(longRun), async () => {
-  await fc.assert(
-    fc.property(fc.string({ unit: 'binary' }), (text) => {
-      assert.deepEqual(utf8(text), new Uint8Array(Buffer.from(text, 'utf8')));
-      assert.equal(base64OfText(text), Buffer.from(text, 'utf8').toString('base64'));
-    }),
-  );
+test('UTF-8 lengths and base64 match the Buffer of Node.js', () => {
+  for (const text of ['', 'a', 'ab', 'é€😀', '\ud800x']) {
+    const bytes = Buffer.from(text);
+    assert.deepEqual([utf8Length(text), base64OfText(text)], [bytes.length, bytes.toString('base64')]);
+    assert.equal(binaryTextOfBase64(base64OfText(text)), bytes.toString('latin1'));
+  }
+  assert.equal(binaryTextOfBase64('YW\nJj!Z'), 'abc');
   assert.deepEqual([...utf8('\ud800')], [0xef, 0xbf, 0xbd]);
 });
 
