@@ -161,6 +161,25 @@ for (const watched of [true, false]) {
   });
 }
 
+test('a leader counts its lease from its request, so a slow reply does not let it lead beside its successor', async () => {
+  const clock = new ManualClock();
+  const lease = new FakeLease();
+  const lock = lease.lockFor('a');
+  // The write takes effect at once. Its reply comes just within the request's deadline, and is the last to get through.
+  const update: LeaseLock['update'] = async (...args) => {
+    const written = await lock.update(...args);
+    lease.cut.add('a');
+    await sleep(clock, 4_750);
+    return written;
+  };
+  const a = new Candidate('a', lease, clock, { ...lock, update });
+  await settled();
+  const b = new Candidate('b', lease, clock);
+
+  while (!b.leading) await pass(clock, 250);
+  assert.ok(a.ended instanceof LeadershipLostError);
+});
+
 test('exactly one of two candidates that start together leads', async () => {
   const clock = new ManualClock();
   const lease = new FakeLease();
