@@ -4,6 +4,7 @@ import { delimiter, join, resolve } from 'node:path';
 import { ignoreCodes } from '@flotilla/base';
 import {
   certificateNames,
+  certificatesInKubeconfig,
   hasAdminKubeconfig,
   kubeconfigNames,
   manifestErrors,
@@ -101,8 +102,8 @@ function kubeconfigWarnings(paths: readonly string[], nowMs: number, state?: Sta
   const ca = state && parseCertificate(readText(join(state.pki, `${certificateNames.ca}.crt`)));
   const fix = `A copy is not renewed. Copy the administrator's kubeconfig again from ${state?.kubeconfig ?? 'the state directory'} on a control plane.`;
   return paths.flatMap((path) =>
-    [...readText(path).matchAll(/client-certificate-data["']?:\s*["']?([\w+/=]+)/g)]
-      .flatMap(([, data = '']) => parseCertificate(Buffer.from(data, 'base64').toString()) ?? [])
+    certificatesInKubeconfig(readText(path))
+      .flatMap((pem) => parseCertificate(pem) ?? [])
       .filter((certificate) => state === undefined || (ca !== undefined && certificate.verify(ca.publicKey)))
       .map(({ validFrom, validTo }) => ({ validFromMs: Date.parse(validFrom), validUntilMs: Date.parse(validTo) }))
       .filter((validity) => isExpiring(validity, nowMs))

@@ -25,6 +25,7 @@ export { type IndexFunction, type ObjectReader, ObjectStore } from './informers/
 export { OptionalKind, type OptionalKindListeners } from './informers/optional-kind.js';
 export { changesIn, PendingChanges, type Update } from './informers/pending-changes.js';
 export { type ConnectionConfig, KubeconfigError, loadKubeconfig, sameConnection } from './kubeconfig.js';
+export { inlinePem, type KubeconfigFile, kubeconfigEntry, kubeconfigFileOf } from './kubeconfig-file.js';
 export {
   type CallOptions,
   type DeleteOptions,

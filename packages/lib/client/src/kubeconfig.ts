@@ -3,6 +3,7 @@ import { isRecord } from '@flotilla/api';
 import { ConfigError, errorMessage } from '@flotilla/base';
 import { type ExecConfig, parseExecConfig, parseProxyUrl } from '@flotilla/http/dial';
 import { readLimitedAsync } from '@flotilla/system';
+import { inlinePem, type KubeconfigFile, kubeconfigEntry, kubeconfigFileOf } from './kubeconfig-file.js';
 
 /** A list is sent as one header per value. */
 export type RequestHeaders = Record<string, string | string[]>;
@@ -59,13 +60,7 @@ export class KubeconfigError extends ConfigError {
   override readonly name = 'KubeconfigError';
 }
 
-interface Named<K extends string, V> {
-  name: string;
-  body: V;
-  field: K;
-}
-
-type Fields = Record<string, unknown>;
+type Fields = Readonly<Record<string, unknown>>;
 
 /**
  * Reads a kubeconfig file. Relative paths in it are relative to the file.
@@ -79,13 +74,19 @@ export async function loadKubeconfig(path: string, options: KubeconfigOptions = 
   } catch (error) {
     throw new KubeconfigError(`cannot read kubeconfig: ${errorMessage(error)}`);
   }
-  let config: unknown;
+  let document: unknown;
   try {
-    config = await parseYaml(bytes);
+    document = await parseYaml(bytes);
   } catch (error) {
     throw new KubeconfigError(`kubeconfig ${path} is not YAML: ${errorMessage(error)}`);
   }
-  if (!isRecord(config)) throw new KubeconfigError(`${path} is not a kubeconfig`);
+  let config: KubeconfigFile;
+  try {
+    config = kubeconfigFileOf(document);
+  } catch (error) {
+    throw new KubeconfigError(`${path} is not a kubeconfig: ${errorMessage(error)}`);
+  }
+
   const { context, anonymous = false, adjust, ...overrides } = options;
   const connection = { ...(await connectionOf(config, path, context, anonymous)), ...overrides, source: { path, ...options } };
   return adjust?.(connection) ?? connection;
@@ -109,17 +110,17 @@ export function sameConnection(a: ConnectionConfig, b: ConnectionConfig): boolea
 }
 
 async function connectionOf(
-  config: Fields,
+  config: KubeconfigFile,
   path: string,
   wanted: string | undefined,
   anonymous: boolean,
 ): Promise<ConnectionConfig> {
   const contextName = wanted ?? text(config['current-context']);
   if (contextName === undefined || contextName === '') throw new KubeconfigError(`kubeconfig ${path} has no current-context`);
-  const context = entry(config, 'contexts', 'context', contextName, path).body;
-  const cluster = entry(config, 'clusters', 'cluster', text(context['cluster']) ?? '', path).body;
+  const context = entry(config, 'context', contextName, path);
+  const cluster = entry(config, 'cluster', text(context['cluster']) ?? '', path);
   const userName = text(context['user']);
-  const user = anonymous || userName === undefined || userName === '' ? {} : entry(config, 'users', 'user', userName, path).body;
+  const user = anonymous || userName === undefined || userName === '' ? {} : entry(config, 'user', userName, path);
   const server = text(cluster['server']);
   if (server === undefined || server === '')
     throw new KubeconfigError(`kubeconfig ${path}: cluster of context "${contextName}" has no server`);
@@ -173,18 +174,15 @@ function impersonationOf(user: Fields, where: string): RequestHeaders | undefine
   throw new KubeconfigError(`${where} impersonates groups, a UID or extra fields without a user name; add "as"`);
 }
 
-function entry<K extends string>(config: Fields, list: string, field: K, name: string, path: string): Named<K, Fields> {
-  const entries = config[list];
-  const found = Array.isArray(entries) ? entries.find((one) => isRecord(one) && one['name'] === name) : undefined;
-  const body: unknown = isRecord(found) ? found[field] : undefined;
-  if (!isRecord(body)) throw new KubeconfigError(`kubeconfig ${path}: ${field} "${name}" does not exist`);
-  return { name, body, field };
+function entry(config: KubeconfigFile, kind: 'cluster' | 'user' | 'context', name: string, path: string): Fields {
+  const fields = kubeconfigEntry(config, kind, name);
+  if (fields === undefined) throw new KubeconfigError(`kubeconfig ${path}: ${kind} "${name}" does not exist`);
+  return fields;
 }
 
 /** `<field>-data` (base64) wins over `<field>` (a file), as in Kubernetes. */
-async function pem(fields: Fields, field: string, folder: string): Promise<string | undefined> {
-  const data = text(fields[`${field}-data`]);
-  if (data !== undefined && data !== '') return Buffer.from(data, 'base64').toString('utf8');
+async function pem(fields: Fields, field: Parameters<typeof inlinePem>[1], folder: string): Promise<string | undefined> {
+  if (text(fields[`${field}-data`])) return inlinePem(fields, field);
   const file = text(fields[field]);
   return file === undefined || file === '' ? undefined : read(resolve(folder, file));
 }

@@ -4,7 +4,7 @@ import { ConfigError, ignoreCodes, silentLogger } from '@flotilla/base';
 import { ApiClient, type ConnectionConfig, loadKubeconfig } from '@flotilla/client';
 import { flotillaVersion, systemClock, systemRandom } from '@flotilla/process';
 import { readLimited } from '@flotilla/system';
-import { valueInKubeconfig } from './pki/kubeconfig.js';
+import { kubeconfigValues } from './pki/kubeconfig.js';
 import { hasAdminKubeconfig, type SavedCluster, StateDir } from './state-dir.js';
 import { apiUrl } from './topology/cluster.js';
 import { adminKubeconfigName } from './topology/credential-names.js';
@@ -44,7 +44,7 @@ export async function openCluster(options: Readonly<Record<string, unknown>>, co
  */
 async function loadOwn(state: StateDir, { cluster }: SavedCluster): Promise<ConnectionConfig> {
   const generated = join(state.pki, adminKubeconfigName(cluster));
-  const contextOf = (path: string) => valueInKubeconfig(readLimited(path).toString(), 'current-context');
+  const contextOf = (path: string) => kubeconfigValues(readLimited(path).toString()).context;
   if (!existsSync(generated) || contextOf(generated) === contextOf(state.kubeconfig)) return loadKubeconfig(state.kubeconfig);
 
   const own = await loadKubeconfig(generated);

@@ -24,8 +24,8 @@ export {
   encryptionConfigText,
   parseEncryptionKeys,
 } from './pki/encryption-keys.js';
-export { certificateInKubeconfig, needsRenewal, readCertificates, userInKubeconfig } from './pki/expiry.js';
-export { kubeconfig, valueInKubeconfig } from './pki/kubeconfig.js';
+export { needsRenewal, readCertificates, userInKubeconfig } from './pki/expiry.js';
+export { certificatesInKubeconfig, kubeconfig, kubeconfigValues, withKubeconfigValues } from './pki/kubeconfig.js';
 export { type ClusterEntry, clusterOfContext, readKubeconfigFile } from './pki/kubeconfig-file.js';
 export { convertKubeconfigKeys, hasUnportableKeys } from './pki/kubeconfig-keys.js';
 export { type MergedContext, mergeContext, mergedContexts, removeContext, saveMergedContexts } from './pki/merged-contexts.js';

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { ManualClock, onClockStep, silentLogger } from '@flotilla/base';
-import { certificateInKubeconfig, localCluster, needsRenewal, readCertificates } from '@flotilla/cluster';
+import { kubeconfigValues, localCluster, needsRenewal, readCertificates } from '@flotilla/cluster';
 import { ensureClusterPki } from '@flotilla/cluster/generate-pki';
 import { longRun, requires } from '@flotilla/testing';
 import { keepCertificatesValid } from './certificate-renewal.js';
@@ -48,7 +48,7 @@ test('certificates stay valid throughout twelve years, including a CA renewal', 
   }
   assert.ok(renewals >= 12 && renewals < 40, `${renewals} renewals`);
   const served = new X509Certificate(read('apiserver-control-plane-1.crt'));
-  const client = new X509Certificate(certificateInKubeconfig(read('admin.conf')));
+  const client = new X509Certificate(kubeconfigValues(read('admin.conf')).cert);
   assert.notEqual(read('ca.crt'), first);
   for (const authority of [first, read('ca.crt')]) {
     const { publicKey, subject } = new X509Certificate(authority);

@@ -1,13 +1,13 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { apiUrl, type Cluster, certificateNames, composeCommand, kubeconfigNames, valueInKubeconfig } from '@flotilla/cluster';
+import { apiUrl, type Cluster, certificateNames, composeCommand, kubeconfigNames, kubeconfigValues } from '@flotilla/cluster';
 import { readRegistryHosts } from '@flotilla/images';
 import { ConfigError } from '@flotilla/process';
 
 /** @throws ConfigError if the cluster was created in another subnet, where its store members would keep looking for each other */
 export function refuseSubnetChange(pkiDir: string, cluster: Cluster): void {
   const file = join(pkiDir, kubeconfigNames.admin);
-  const server = existsSync(file) ? valueInKubeconfig(readFileSync(file, 'utf8'), 'server') : undefined;
+  const server = existsSync(file) ? kubeconfigValues(readFileSync(file, 'utf8')).server : undefined;
   if (!server || server === apiUrl(cluster)) return;
   const prefix = new URL(server).hostname.replace(/\.\d+$/, '');
   throw new ConfigError(

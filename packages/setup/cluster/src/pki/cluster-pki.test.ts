@@ -12,8 +12,8 @@ import { program, requires } from '@flotilla/testing';
 import { parse } from 'yaml';
 import { localCluster } from '../topology/cluster.js';
 import { ensureClusterPki } from './cluster-pki.js';
-import { certificateInKubeconfig, readCertificates, userInKubeconfig } from './expiry.js';
-import { portableKey, valueInKubeconfig } from './kubeconfig.js';
+import { readCertificates, userInKubeconfig } from './expiry.js';
+import { kubeconfigValues, portableKey } from './kubeconfig.js';
 import { hasUnportableKeys } from './kubeconfig-keys.js';
 
 const cluster = localCluster({
@@ -72,7 +72,7 @@ test('kubeconfigs have SEC1 keys, and those of an earlier release are converted 
     .map((name) => join(folder, name));
   const texts = new Map(paths.map((path) => [path, readFileSync(path, 'utf8')]));
   for (const [path, text] of texts) {
-    const data = valueInKubeconfig(text, 'client-key-data');
+    const data = btoa(kubeconfigValues(text).key);
     assert.match(atob(data), /^-----BEGIN EC PRIVATE KEY-----/, path);
     const pkcs8 = createPrivateKey(atob(data)).export({ type: 'pkcs8', format: 'pem' }).toString();
     writeFileSync(path, text.replace(data, btoa(pkcs8)));
@@ -93,7 +93,7 @@ test('a kubeconfig with a damaged certificate is replaced', async (t) => {
   await ensureClusterPki(folder, cluster, Date.now());
   const path = join(folder, 'admin.conf');
   const intact = readFileSync(path, 'utf8');
-  writeFileSync(path, intact.replace(valueInKubeconfig(intact, 'client-certificate-data'), 'AAAA'));
+  writeFileSync(path, intact.replace(btoa(kubeconfigValues(intact).cert), 'AAAA'));
   assert.equal(userInKubeconfig(readFileSync(path, 'utf8')), undefined);
 
   assert.equal(await ensureClusterPki(folder, cluster, Date.now()), 1);
@@ -191,7 +191,7 @@ test("a kubelet's certificate has its machine's ID, also if a backup has brought
   await ensureClusterPki(folder, { ...cluster, machineId: 'machine-1-a' }, Date.now());
   const ensure = () => ensureClusterPki(folder, { ...cluster, machineId: 'machine-2-b' }, Date.now());
   await ensure();
-  const pem = certificateInKubeconfig(readFileSync(join(folder, 'kubelet-node-1.conf'), 'utf8'));
+  const pem = kubeconfigValues(readFileSync(join(folder, 'kubelet-node-1.conf'), 'utf8')).cert;
   assert.equal(uidOf(new X509Certificate(pem)), 'machine-2-b');
   assert.equal(await ensure(), 0);
 });

@@ -10,8 +10,8 @@ import { pathExists } from '@flotilla/system';
 import { serviceAddress } from '../topology/addresses.js';
 import { allHosts, apiUrl, type Cluster, defaultDnsDomain, type Host } from '../topology/cluster.js';
 import { certificateNames, keyFileNames, kubeconfigNames } from '../topology/credential-names.js';
-import { certificateInKubeconfig, needsRenewal, userInKubeconfig } from './expiry.js';
-import { kubeconfig, valueInKubeconfig } from './kubeconfig.js';
+import { needsRenewal, userInKubeconfig } from './expiry.js';
+import { kubeconfig, kubeconfigValues } from './kubeconfig.js';
 import { convertKubeconfigKeys } from './kubeconfig-keys.js';
 import { ensureSharedSecrets } from './shared-secrets.js';
 import { writeKeyPair, writePrivate } from './write-private.js';
@@ -270,15 +270,15 @@ class Writer {
     const caCert = readFileSync(join(this.#folder, `${certificateNames.ca}.crt`), 'utf8');
 
     const existing = this.#read(name) ?? '';
-    const cert = certificateInKubeconfig(existing);
+    const { cert, ...found } = kubeconfigValues(existing);
     const cluster = this.#clusterName;
     const context = cluster === undefined ? `flotilla${this.#suffix}` : `${userName}@${cluster}`;
     const isCurrent =
       userInKubeconfig(existing) === request.commonName &&
       uidOf(new X509Certificate(cert)) === request.uid &&
-      valueInKubeconfig(existing, 'current-context') === context &&
-      valueInKubeconfig(existing, 'server') === serverUrl &&
-      valueInKubeconfig(existing, 'certificate-authority-data') === Buffer.from(caCert).toString('base64');
+      found.context === context &&
+      found.server === serverUrl &&
+      found.ca === caCert;
     if (isCurrent && (await this.#lasts(authority, cert))) return;
 
     const pair = await authority.issue(request, this.#nowMs, await this.#keptPeriod(authority, cert));

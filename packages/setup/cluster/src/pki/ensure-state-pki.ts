@@ -7,7 +7,7 @@ import type { StateDir } from '../state-dir.js';
 import type { Cluster } from '../topology/cluster.js';
 import { adminKubeconfigName } from '../topology/credential-names.js';
 import { ensureClusterPki } from './cluster-pki.js';
-import { valueInKubeconfig } from './kubeconfig.js';
+import { kubeconfigValues } from './kubeconfig.js';
 import { editKubeconfigFile, readKubeconfigFile, withEntries, withoutContext } from './kubeconfig-file.js';
 import { refreshMergedContexts } from './merged-contexts.js';
 import { ensureStateSecrets } from './shared-secrets.js';
@@ -26,7 +26,7 @@ async function writeStatePki(state: StateDir, cluster: Cluster, nowMs: number, a
   completeKeyPairs(state.pki);
 
   const source = join(state.pki, adminKubeconfigName(cluster));
-  const formerContext = pathExists(source) ? valueInKubeconfig(readFileSync(source, 'utf8'), 'current-context') : '';
+  const formerContext = pathExists(source) ? kubeconfigValues(readFileSync(source, 'utf8')).context : '';
   const written = await ensureClusterPki(state.pki, cluster, nowMs, all);
 
   const own = readKubeconfigFile(source);

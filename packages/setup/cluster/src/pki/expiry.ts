@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { valueInKubeconfig } from './kubeconfig.js';
+import { kubeconfigValues } from './kubeconfig.js';
 
 /** A certificate in the PKI directory, in its own file or embedded in a kubeconfig. */
 export interface KnownCertificate {
@@ -35,7 +35,7 @@ export function readCertificates(folder: string): KnownCertificate[] {
     .sort()
     .flatMap((name) => {
       const text = readFileSync(join(folder, name), 'utf8');
-      const pem = name.endsWith('.conf') ? certificateInKubeconfig(text) : text;
+      const pem = name.endsWith('.conf') ? kubeconfigValues(text).cert : text;
       try {
         const cert = new X509Certificate(pem);
         const issuer = /^CN=(.*)$/m.exec(cert.issuer)?.[1] ?? '';
@@ -49,15 +49,10 @@ export function readCertificates(folder: string): KnownCertificate[] {
     });
 }
 
-/** A kubeconfig's client certificate in PEM, or an empty string if it has none. */
-export function certificateInKubeconfig(text: string): string {
-  return Buffer.from(valueInKubeconfig(text, 'client-certificate-data'), 'base64').toString();
-}
-
 /** The common name of a kubeconfig's client certificate; undefined if the certificate is missing or damaged. */
 export function userInKubeconfig(text: string): string | undefined {
   try {
-    return /^CN=(.*)$/m.exec(new X509Certificate(certificateInKubeconfig(text)).subject)?.[1];
+    return /^CN=(.*)$/m.exec(new X509Certificate(kubeconfigValues(text).cert).subject)?.[1];
   } catch {
     // The callers replace such a certificate.
     return undefined;

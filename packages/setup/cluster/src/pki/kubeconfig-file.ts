@@ -1,25 +1,22 @@
 /** Kubeconfigs that other tools write too. Flotilla changes only its own entries in them. */
+
 import { chownSync, closeSync, mkdirSync, openSync, realpathSync, rmSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { isRecord } from '@flotilla/api';
 import { ConfigError, errorMessage, ignoreCodes } from '@flotilla/base';
+import { inlinePem, type KubeconfigFile, kubeconfigEntry, kubeconfigFileOf } from '@flotilla/client';
 import { pathExists, readLimited, writeFileAtomic } from '@flotilla/system';
 import { parseConfig, stringifyYaml } from '@flotilla/yaml';
-
-type Fields = Readonly<Record<string, unknown>>;
-
-export interface KubeconfigFile extends Fields {
-  readonly clusters: readonly { readonly name: string; readonly cluster?: Fields }[];
-  readonly users: readonly { readonly name: string; readonly user?: Fields }[];
-  readonly contexts: readonly { readonly name: string; readonly context?: Fields }[];
-  readonly 'current-context'?: string;
-}
 
 /** kubectl holds its lock for one write, so a lock that lasts longer than this was left by a killed process. */
 const lockWaitMs = 3_000;
 const lockPollMs = 50;
+
+/** @throws Error */
+export function parseKubeconfig(source: string | Uint8Array): KubeconfigFile {
+  return kubeconfigFileOf(parseConfig(source, { allowsDuplicates: true }) ?? {});
+}
 
 /**
  * @returns an empty kubeconfig if the file is missing or empty
@@ -27,15 +24,7 @@ const lockPollMs = 50;
  */
 export function readKubeconfigFile(path: string): KubeconfigFile {
   try {
-    const file = (pathExists(path) ? parseConfig(readLimited(path), { allowsDuplicates: true }) : undefined) ?? {};
-    if (!isRecord(file)) throw new Error('it is not a mapping');
-    const [clusters, users, contexts] = ['clusters', 'users', 'contexts'].map((field) => {
-      const entries = file[field] ?? [];
-      if (Array.isArray(entries) && entries.every(isRecord)) return entries;
-      throw new Error(`"${field}" is not a list of entries`);
-    });
-    // The cast is safe, because the entries' fields are only compared.
-    return { apiVersion: 'v1', kind: 'Config', ...file, clusters, users, contexts } as unknown as KubeconfigFile;
+    return parseKubeconfig(pathExists(path) ? readLimited(path) : '');
   } catch (error) {
     throw new ConfigError(`cannot read the kubeconfig ${path}: ${errorMessage(error)}`);
   }
@@ -96,7 +85,7 @@ export function withEntries(file: KubeconfigFile, own: KubeconfigFile): Kubeconf
 
 /** Removes a context, and its cluster and user unless another context has them. */
 export function withoutContext(file: KubeconfigFile, name: string): KubeconfigFile {
-  const removed = file.contexts.find((entry) => entry.name === name)?.context;
+  const removed = kubeconfigEntry(file, 'context', name);
   const contexts = file.contexts.filter((entry) => entry.name !== name);
   const stays = (field: 'cluster' | 'user') => (entry: { readonly name: string }) =>
     entry.name !== removed?.[field] || contexts.some(({ context }) => context?.[field] === entry.name);
@@ -117,15 +106,15 @@ export interface ClusterEntry {
 
 /** @param path of the file, to which the path of a CA is relative */
 export function clusterEntry(file: KubeconfigFile, name: unknown, path: string): ClusterEntry | undefined {
-  const cluster = file.clusters.find((entry) => entry.name === name)?.cluster;
-  if (cluster === undefined || cluster === null) return undefined;
+  const cluster = kubeconfigEntry(file, 'cluster', name);
+  if (cluster === undefined) return undefined;
 
   const caFile = resolve(dirname(path), String(cluster['certificate-authority'] ?? ''));
-  const data = Buffer.from(String(cluster['certificate-authority-data'] ?? ''), 'base64').toString();
+  const data = inlinePem(cluster, 'certificate-authority');
   const isFile = data === '' && statSync(caFile, { throwIfNoEntry: false })?.isFile() === true;
   return { server: String(cluster['server'] ?? ''), ca: isFile ? readLimited(caFile).toString() : data };
 }
 
 export function clusterOfContext(file: KubeconfigFile, name: unknown, path: string): ClusterEntry | undefined {
-  return clusterEntry(file, file.contexts.find((entry) => entry.name === name)?.context?.['cluster'], path);
+  return clusterEntry(file, kubeconfigEntry(file, 'context', name)?.['cluster'], path);
 }

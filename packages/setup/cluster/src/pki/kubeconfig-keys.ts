@@ -1,7 +1,7 @@
 /** Releases before 0.7 wrote the keys of kubeconfigs in a format that some clients cannot read; see `portableKey`. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { portableKey, valueInKubeconfig } from './kubeconfig.js';
+import { kubeconfigValues, portableKey, withKubeconfigValues } from './kubeconfig.js';
 import { writePrivate } from './write-private.js';
 
 export function hasUnportableKeys(folder: string): boolean {
@@ -32,8 +32,7 @@ function kubeconfigsIn(folder: string): readonly string[] {
 /** @returns undefined if the kubeconfig needs no change */
 function converted(path: string): string | undefined {
   const text = readFileSync(path, 'utf8');
-  const data = valueInKubeconfig(text, 'client-key-data');
-  const key = Buffer.from(data, 'base64').toString();
+  const { key } = kubeconfigValues(text);
   const portable = portableKey(key);
-  return portable === key ? undefined : text.replace(data, Buffer.from(portable).toString('base64'));
+  return portable === key ? undefined : withKubeconfigValues(text, { key: portable });
 }

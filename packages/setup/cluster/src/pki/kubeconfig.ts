@@ -1,6 +1,8 @@
 import { createPrivateKey } from 'node:crypto';
+import { inlinePem, type KubeconfigFile } from '@flotilla/client';
 import type { KeyPair } from '@flotilla/pki';
 import { stringifyYaml } from '@flotilla/yaml';
+import { parseKubeconfig } from './kubeconfig-file.js';
 
 export interface KubeconfigInput {
   readonly serverUrl: string;
@@ -45,6 +47,10 @@ export function kubeconfig({
     contexts: [{ name: context, context: { cluster, user: userName, ...(namespace !== undefined && { namespace }) } }],
     'current-context': context,
   };
+  return serialize(config, json);
+}
+
+function serialize(config: KubeconfigFile, json: boolean): string {
   return json ? `${JSON.stringify(config, null, 2)}\n` : stringifyYaml(config, { sortKeys: false });
 }
 
@@ -63,7 +69,53 @@ export function portableKey(pem: string): string {
   }
 }
 
-/** The value of `key`, such as `server`, in a kubeconfig written by `kubeconfig`; '' if absent. */
-export function valueInKubeconfig(text: string, key: string): string {
-  return new RegExp(`\\b${key}(?:": ?|: )"?([^"\\s]+)`).exec(text)?.[1] ?? '';
+/** What `kubeconfig` writes. Certificates and keys are PEM. */
+interface KubeconfigValues {
+  readonly context: string;
+  readonly server: string;
+  readonly ca: string;
+  readonly cert: string;
+  readonly key: string;
+}
+
+/** Reads a kubeconfig's current context, first cluster and first user. What is absent is empty, as is all of a damaged file. */
+export function kubeconfigValues(text: string): KubeconfigValues {
+  const file = parseUnlessDamaged(text);
+  const [cluster, user] = [file?.clusters[0]?.cluster, file?.users[0]?.user];
+  return {
+    context: String(file?.['current-context'] ?? ''),
+    server: String(cluster?.['server'] ?? ''),
+    ca: inlinePem(cluster, 'certificate-authority'),
+    cert: inlinePem(user, 'client-certificate'),
+    key: inlinePem(user, 'client-key'),
+  };
+}
+
+/** The inline client certificates of all users, in PEM; none for a damaged file. */
+export function certificatesInKubeconfig(text: string): readonly string[] {
+  return (parseUnlessDamaged(text)?.users ?? []).map(({ user }) => inlinePem(user, 'client-certificate')).filter(Boolean);
+}
+
+/**
+ * Changes what `kubeconfigValues` reads. JSON stays JSON.
+ * @throws Error if the file is damaged
+ */
+export function withKubeconfigValues(text: string, { server, key }: Partial<Pick<KubeconfigValues, 'server' | 'key'>>): string {
+  const file = parseKubeconfig(text);
+  const clusters = file.clusters.map((entry, index) =>
+    index === 0 && server !== undefined ? { ...entry, cluster: { ...entry.cluster, server } } : entry,
+  );
+  const users = file.users.map((entry, index) =>
+    index === 0 && key !== undefined ? { ...entry, user: { ...entry.user, 'client-key-data': btoa(key) } } : entry,
+  );
+  return serialize({ ...file, clusters, users }, text.startsWith('{'));
+}
+
+function parseUnlessDamaged(text: string): KubeconfigFile | undefined {
+  try {
+    return parseKubeconfig(text);
+  } catch {
+    // The client that loads it reports the damage. It must not stop the renewal that replaces the file.
+    return undefined;
+  }
 }

@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ConfigError, errorMessage, ignoreCodes } from '@flotilla/base';
+import type { KubeconfigFile } from '@flotilla/client';
 import { pathExists } from '@flotilla/system';
 import type { StateDir } from '../state-dir.js';
 import { isFlotillaCa, isSameCa } from './cluster-identity.js';
@@ -10,7 +11,6 @@ import {
   clusterEntry,
   clusterOfContext,
   editKubeconfigFile,
-  type KubeconfigFile,
   readKubeconfigFile,
   withEntries,
   withoutContext,

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { type ConfigMap, isReady, type Node, resourceTypes } from '@flotilla/api';
 import type { Logger } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
-import { type Machine, type StateDir, valueInKubeconfig, writePrivate } from '@flotilla/cluster';
+import { kubeconfigValues, type Machine, type StateDir, withKubeconfigValues, writePrivate } from '@flotilla/cluster';
 import { adoptedRevision, controlPlaneLabel, revisionAnnotation } from '@flotilla/operations';
 import { ControlClient, runRenewal } from '@flotilla/supervisor';
 import { publishEndpoint, withEndpoint } from '../cluster/endpoint-settings.js';
@@ -61,7 +61,7 @@ function pointNodeAt(state: StateDir, endpoint: string): void {
   recordApiServers(state, endpoint, knownApiServers(state));
   for (const file of readdirSync(state.pki).filter((name) => name.endsWith('.conf'))) {
     const text = readFileSync(join(state.pki, file), 'utf8');
-    const server = valueInKubeconfig(text, 'server');
-    if (server !== '') writePrivate(join(state.pki, file), text.replace(server, `https://${endpoint}`));
+    if (kubeconfigValues(text).server === '') continue;
+    writePrivate(join(state.pki, file), withKubeconfigValues(text, { server: `https://${endpoint}` }));
   }
 }

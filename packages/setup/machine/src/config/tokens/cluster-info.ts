@@ -1,6 +1,6 @@
 import { createHash, createHmac, timingSafeEqual, X509Certificate } from 'node:crypto';
+import { kubeconfigValues } from '@flotilla/cluster';
 import { ConfigError, certificatesIn } from '@flotilla/process';
-import { parseConfig } from '@flotilla/yaml';
 import type { BootstrapToken } from './bootstrap-token.js';
 
 /** The public contents of `kube-public/cluster-info`: the API server's URL and CA certificate. */
@@ -76,11 +76,7 @@ export function parseClusterInfo(
   { kubeconfig = '' }: Readonly<Record<string, string>>,
   source = 'kube-public/cluster-info',
 ): ClusterInfo {
-  const config = parseConfig(kubeconfig, { allowsDuplicates: true }) as {
-    readonly clusters?: readonly { readonly cluster?: Readonly<Record<string, string | undefined>> }[];
-  } | null; // The cast trusts the kubeconfig, which the cluster's creator wrote.
-  const { server, 'certificate-authority-data': caData } = config?.clusters?.[0]?.cluster ?? {};
-  if (server === undefined || caData === undefined)
-    throw new ConfigError(`${source} has no server with certificate-authority-data`);
-  return { server, ca: Buffer.from(caData, 'base64').toString() };
+  const { server, ca } = kubeconfigValues(kubeconfig);
+  if (server === '' || ca === '') throw new ConfigError(`${source} has no server with certificate-authority-data`);
+  return { server, ca };
 }

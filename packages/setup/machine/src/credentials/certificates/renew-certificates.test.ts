@@ -13,7 +13,7 @@ import {
   kubeconfigNames,
   type Machine,
   StateDir,
-  valueInKubeconfig,
+  withKubeconfigValues,
   writePrivate,
 } from '@flotilla/cluster';
 import { CertificateAuthority } from '@flotilla/pki';
@@ -43,7 +43,7 @@ test("a worker converts its kubeconfigs' keys even if the cluster cannot renew a
   const { authority, pair: ca } = await CertificateAuthority.create('cluster', 365, nowMs);
   const pair = await authority.issue({ commonName: 'system:node:n', usages: ['client'], validDays: 365 }, nowMs);
   const current = kubeconfig({ serverUrl: api.url, userName: 'system:node:n', caCert: ca.cert, pair, json: true });
-  const withPkcs8 = current.replace(valueInKubeconfig(current, 'client-key-data'), btoa(pair.key));
+  const withPkcs8 = withKubeconfigValues(current, { key: pair.key });
   const names = [kubeconfigNames.kubelet('n'), kubeconfigNames.proxy('n'), kubeconfigNames.nodeGateway('n')];
   for (const name of names) writePrivate(join(state.pki, name), withPkcs8);
   assert.equal(hasUnportableKeys(state.pki), true);

@@ -2,7 +2,7 @@ import type { X509Certificate } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { type Node, type Persisted, resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
-import { certificateInKubeconfig, certificateNames, keyFileNames, type StateDir, valueInKubeconfig } from '@flotilla/cluster';
+import { certificateNames, keyFileNames, kubeconfigValues, type StateDir } from '@flotilla/cluster';
 import { certificatesIn, systemClock } from '@flotilla/process';
 import { readClusterInfo } from '../../cluster/publish-cluster-config.js';
 import { bundleId, continuesBundle, readCaBundle, readKeyFiles } from '../../local/key-files.js';
@@ -52,8 +52,8 @@ function hasCurrentCredentials(
   return Object.entries(readKeyFiles(state.pki, names)).every(([name, content]) => {
     const text = content ?? '';
     if (name === serving) return isCurrent(text, ownBundle);
-    const trusted = Buffer.from(valueInKubeconfig(text, 'certificate-authority-data'), 'base64').toString();
-    return isCurrent(certificateInKubeconfig(text), trusted);
+    const { cert, ca } = kubeconfigValues(text);
+    return isCurrent(cert, ca);
   });
 }
 
