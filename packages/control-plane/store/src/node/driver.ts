@@ -15,8 +15,8 @@ import {
 import type { DiskWriter } from '../disk/disk-writer.js';
 import { catchUpEntries, flushDelayMs } from '../limits.js';
 import type { StateMachine } from '../member.js';
+import type { StagedSnapshot } from '../storage/follower-snapshot-transfer.js';
 import type { MemberStorage } from '../storage/member-storage.js';
-import type { StagedSnapshot } from '../storage/snapshot-transfer.js';
 
 export interface DriverOptions<S extends StateMachine<unknown>> {
   readonly raft: RaftNode;

@@ -18,19 +18,19 @@ import { pendingProposalsMax, pendingReadsMax, readRetryMs, removedDelayMs, requ
 import type { ClusterMember, Leadership, Member, MemberStatus, StateMachine } from '../member.js';
 import { formatId } from '../membership/ids.js';
 import { type ClusterView, checkPeerUrls, memberOf } from '../membership/reconfiguration-rules.js';
+import type { StagedSnapshot } from '../storage/follower-snapshot-transfer.js';
 import type { MemberStorage } from '../storage/member-storage.js';
-import type { StagedSnapshot } from '../storage/snapshot-transfer.js';
 import type { SnapshotStream, Transport, TransportEvents } from '../transport/transport.js';
 import type { Origin } from '../wal/record.js';
 import { Driver } from './driver.js';
 import { decodeEntryData } from './entry-data.js';
+import { FollowerSnapshots } from './follower-snapshots.js';
 import { LeadershipWatch } from './leadership.js';
 import { LogEntries } from './log-entries.js';
 import { MembershipChanges, type QueryMember } from './membership-changes.js';
 import { Proposals } from './proposals.js';
 import { QuorumClock } from './quorum-clock.js';
 import { ReadIndexBatcher } from './read-index.js';
-import { SnapshotService } from './snapshot-service.js';
 
 export interface MemberNodeOptions<S extends StateMachine<unknown>> {
   readonly id: bigint;
@@ -85,7 +85,7 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
   readonly transport: Transport;
   readonly disk: DiskWriter;
   readonly driver: Driver<S>;
-  readonly #snapshots: SnapshotService;
+  readonly #snapshots: FollowerSnapshots;
   readonly proposals: Proposals<unknown>;
   readonly reads: ReadIndexBatcher;
   readonly changes: MembershipChanges;
@@ -151,7 +151,7 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
       onUnlistedPeer: () => this.connectTo(this.#dialed),
     });
     this.transport = options.newTransport(this.#transportEvents());
-    this.#snapshots = new SnapshotService({
+    this.#snapshots = new FollowerSnapshots({
       storage,
       clock,
       log,

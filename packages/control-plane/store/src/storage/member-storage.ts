@@ -5,6 +5,7 @@ import { stateEnd, stateKey, stateStart } from '../database/keys.js';
 import type { Identity } from '../membership/identity.js';
 import type { Membership } from '../membership/membership.js';
 import type { LogStart, WriteAheadLog } from '../wal/write-ahead-log.js';
+import type { StagedSnapshot } from './follower-snapshot-transfer.js';
 import {
   type AppliedEntry,
   appliedChange,
@@ -13,7 +14,6 @@ import {
   membershipChange,
   voteChange,
 } from './member-metadata.js';
-import type { StagedSnapshot } from './snapshot-transfer.js';
 import { StateStorage } from './state-storage.js';
 
 /** Describes the state in the database: its applied index, generation and membership. */

@@ -14,17 +14,8 @@ import { NoRepositoryError } from './presence.js';
 import { directoryOf, type RepositorySettings } from './repository-settings.js';
 import { LockedError } from './restic.js';
 import { type Listing, ResticCommands } from './restic-commands.js';
-import {
-  backupsIn,
-  expiredBackups,
-  isArchive,
-  leftoversIn,
-  type Retention,
-  type Snapshot,
-  type StoredBackup,
-  snapshotIdsOf,
-  tags,
-} from './snapshots.js';
+import { expiredBackups, type Retention } from './retention.js';
+import { backupsIn, isArchive, leftoversIn, type Snapshot, type StoredBackup, snapshotIdsOf, tags } from './snapshots.js';
 
 const fileNames = { archive: 'flotilla-backup.tar', result: 'flotilla-result.json' } as const;
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { randomInt, seededRandom } from '@flotilla/base';
 import { startJitter } from '../limits.js';
-import { expiredBackups, type Retention } from './snapshots.js';
+import { expiredBackups, type Retention } from './retention.js';
 
 const hourMs = 3_600_000;
 const daily = { everyMs: 24 * hourMs, keep: 3 };

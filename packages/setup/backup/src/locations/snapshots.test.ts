@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { orphanedResultMs } from '../limits.js';
-import { backupsIn, expiredBackups, leftoversIn, snapshotIdsOf, tags } from './snapshots.js';
+import { expiredBackups } from './retention.js';
+import { backupsIn, leftoversIn, snapshotIdsOf, tags } from './snapshots.js';
 
 const snapshot = (id: string, timeMs: number, ...tags: string[]) => ({
   id,

@@ -9,7 +9,7 @@ import { DamagedValueError } from '../../database/checked-value.js';
 import { stateKey } from '../../database/keys.js';
 import { DiskReserve } from '../../disk/disk-reserve.js';
 import type { Backend } from '../../member.js';
-import { SnapshotService } from '../../node/snapshot-service.js';
+import { FollowerSnapshots } from '../../node/follower-snapshots.js';
 import type { SnapshotStream } from '../../transport/transport.js';
 import type { Assembly } from './sim-member.js';
 import { simulate } from './simulation.js';
@@ -81,7 +81,7 @@ test('a leader with corrupt state stops instead of retrying a snapshot that alwa
     stopped = error;
   };
   const sent = new Promise<boolean>((resolve) => {
-    const service = new SnapshotService({
+    const service = new FollowerSnapshots({
       storage,
       clock: host.clock,
       log: silentLogger,

@@ -2,11 +2,11 @@ import type { Clock, Logger } from '@flotilla/base';
 import type { SnapshotMessage } from '@flotilla/raft';
 import { DamagedValueError } from '../database/checked-value.js';
 import { formatId } from '../membership/ids.js';
+import { receiveSnapshot, type StagedSnapshot, sendSnapshot } from '../storage/follower-snapshot-transfer.js';
 import type { MemberStorage } from '../storage/member-storage.js';
-import { receiveSnapshot, type StagedSnapshot, sendSnapshot } from '../storage/snapshot-transfer.js';
 import type { SnapshotStream } from '../transport/transport.js';
 
-export interface SnapshotServiceOptions {
+export interface FollowerSnapshotsOptions {
   readonly storage: MemberStorage;
   readonly clock: Clock;
   readonly log: Logger;
@@ -20,13 +20,13 @@ export interface SnapshotServiceOptions {
 }
 
 /** Sends snapshots to members that lag too far behind, and receives snapshots from the leader. */
-export class SnapshotService {
-  readonly #options: SnapshotServiceOptions;
+export class FollowerSnapshots {
+  readonly #options: FollowerSnapshotsOptions;
   readonly #streams = new Set<SnapshotStream>();
   /** The stream whose snapshot is being written to the next generation, which has room for only one. */
   #receiving: SnapshotStream | undefined;
 
-  constructor(options: SnapshotServiceOptions) {
+  constructor(options: FollowerSnapshotsOptions) {
     this.#options = options;
   }
 

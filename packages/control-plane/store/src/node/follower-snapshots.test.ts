@@ -12,7 +12,7 @@ import { openDatabase } from '../database/level-database.js';
 import { nodeFiles } from '../disk/node-files.js';
 import { Membership } from '../membership/membership.js';
 import type { SnapshotStream } from '../transport/transport.js';
-import { SnapshotService, type SnapshotServiceOptions } from './snapshot-service.js';
+import { FollowerSnapshots, type FollowerSnapshotsOptions } from './follower-snapshots.js';
 
 const members = [1n, 2n].map((id) => ({
   id,
@@ -22,7 +22,7 @@ const members = [1n, 2n].map((id) => ({
   isLearner: false,
 }));
 
-async function open(t: TestContext, options: Partial<SnapshotServiceOptions> = {}) {
+async function open(t: TestContext, options: Partial<FollowerSnapshotsOptions> = {}) {
   const dataDir = mkdtempSync(join(tmpdir(), 'flotilla-snapshots-'));
   const database = await openDatabase(dataDir, silentLogger);
   const parts = { dataDir, database, files: nodeFiles(join(dataDir, 'member', 'wal')), log: silentLogger };
@@ -34,7 +34,7 @@ async function open(t: TestContext, options: Partial<SnapshotServiceOptions> = {
     rmSync(dataDir, { recursive: true });
   });
   const defaults = { open: () => assert.fail(), onSent() {}, onReceived() {}, busy: () => false };
-  return { storage, service: new SnapshotService({ storage, clock: systemClock, log: silentLogger, ...defaults, ...options }) };
+  return { storage, service: new FollowerSnapshots({ storage, clock: systemClock, log: silentLogger, ...defaults, ...options }) };
 }
 
 /** A stream that yields `frames`, and then, like every send, waits until the test calls `proceed`. */
