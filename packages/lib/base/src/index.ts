@@ -73,6 +73,7 @@ export {
   seededRandom,
   shuffled,
 } from './random.js';
+export { keepRenewed, LockObserver } from './renewed-lock.js';
 export { isRetriedReviewStatus, retry, reviewBackoffMs } from './retry.js';
 export {
   joinSafe,

@@ -94,6 +94,20 @@ test('a command that was suspended during a confirmation confirms its lock again
   await assert.rejects(journal.write(), /has taken over/);
 });
 
+test('a confirmation counts from its request, so a late reply does not vouch for a lock that has expired', async (t) => {
+  const { server, journal } = await lockedOnCp1();
+  const rival = server.journalOn('cp2');
+  const { clock } = server;
+  // The holder is suspended, so its clock moves and its timers do not fire.
+  const passTime = () => t.mock.method(clock, 'monotonicMs', () => lockMs);
+  server.afterNextWrite = async () => {
+    assert.equal(await lock(rival), 'wait');
+    passTime();
+    assert.equal(await lock(rival), 'locked');
+  };
+  await assert.rejects(journal.write(), /has taken over/);
+});
+
 test('a slow release does not count as a lost lock', async (t) => {
   const onLost = t.mock.fn();
   const { server, journal } = await lockedOnCp1(onLost);

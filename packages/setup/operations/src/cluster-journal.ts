@@ -9,7 +9,7 @@ import {
   type UnfinishedOperation,
   unfinishedOperationsIn,
 } from '@flotilla/api';
-import { type Cancel, type Clock, ConfigError } from '@flotilla/base';
+import { type Clock, ConfigError, keepRenewed, LockObserver } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { lockMs, lockRenewalMs } from './limits.js';
 import { type Journal, type Wait, wait } from './runner.js';
@@ -20,8 +20,8 @@ type Entries = readonly UnfinishedOperation[];
 type LockState =
   | { readonly is: 'free' }
   /** Another host has the lock. It is taken over if the Lease keeps this version for `lockMs`. */
-  | { readonly is: 'watching'; readonly version: string | undefined; readonly sinceMs: number }
-  | { readonly is: 'held'; readonly holder: string; readonly onLost: (reason: Error) => void; cancelRenewal: Cancel };
+  | { readonly is: 'watching'; readonly rival: LockObserver<string | undefined> }
+  | { readonly is: 'held'; readonly holder: string; readonly onLost: (reason: Error) => void; readonly ended: AbortController };
 
 /**
  * The journal and lock that all control planes share, in a Lease. A holder that has not renewed it for `lockMs`, by the
@@ -54,11 +54,10 @@ export class ClusterJournal implements Journal {
     const rival = lease?.spec?.holderIdentity;
     if (rival && lease?.metadata.annotations?.[operationAnnotations.holderHost] !== this.#host) {
       const version = lease?.metadata.resourceVersion;
-      if (this.#state.is === 'free') this.#state = { is: 'watching', version, sinceMs: this.#clock.monotonicMs() };
-      // A new version is a renewal, so the rival is alive.
-      if (this.#state.is !== 'watching' || this.#state.version !== version)
+      if (this.#state.is === 'free') this.#state = { is: 'watching', rival: new LockObserver(this.#clock, version) };
+      if (this.#state.is !== 'watching' || this.#state.rival.observe(version))
         throw new ConfigError(`another operation is running (${rival}); wait until it ends, or press Ctrl-C there`);
-      if (this.#clock.monotonicMs() - this.#state.sinceMs < lockMs) return wait(`the lock of an earlier command (${rival})`);
+      if (this.#state.rival.unchangedMs < lockMs) return wait(`the lock of an earlier command (${rival})`);
     }
 
     const holder = `${this.#host}, process ${this.#pid}: ${command}`;
@@ -66,14 +65,15 @@ export class ClusterJournal implements Journal {
     // gets a conflict, and sees the first as its rival when it tries again.
     await this.#put(lease, holder, unfinishedOperationsIn(lease));
 
-    const state = { is: 'held' as const, holder, onLost, cancelRenewal: () => {} };
-    const renewLater = () => {
-      // A failed renewal needs no handling, because the lock is confirmed before each step.
-      if (this.#state === state)
-        state.cancelRenewal = this.#clock.after(lockRenewalMs, () => void this.write().then(renewLater, renewLater));
-    };
-    this.#state = state;
-    renewLater();
+    const ended = new AbortController();
+    this.#state = { is: 'held', holder, onLost, ended };
+    // A failed renewal needs no handling, because the lock is confirmed before each step.
+    const renew = () =>
+      this.write().then(
+        () => true,
+        () => false,
+      );
+    void keepRenewed({ clock: this.#clock, periodMs: lockRenewalMs, renew }, ended.signal);
     return undefined;
   }
 
@@ -89,7 +89,7 @@ export class ClusterJournal implements Journal {
 
   async unlock(): Promise<void> {
     if (this.#state.is !== 'held') return;
-    this.#state.cancelRenewal();
+    this.#state.ended.abort();
     await Promise.allSettled([this.#change((entries) => entries, { releasesLock: true })]); // Otherwise it expires.
     this.#state = { is: 'free' };
   }

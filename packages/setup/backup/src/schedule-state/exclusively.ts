@@ -1,4 +1,4 @@
-import { type Cancel, ConfigError, sleep } from '@flotilla/base';
+import { ConfigError, keepRenewed, LockObserver, sleep } from '@flotilla/base';
 import { isStoreError, type RequestOp, usingReserve } from '@flotilla/store-client';
 import type { ControlPlane } from '../access/control-plane.js';
 import { setupLock } from '../limits.js';
@@ -23,22 +23,23 @@ export async function exclusively<T>(
       usingReserve({ compare: [{ key, result: 'equal', target: { modRevision } }], success: [operation], failure: [] }, 100),
     );
 
-  /** @returns the key's revision */
+  /** @returns the key's revision, and when its write was sent */
   const acquire = async () => {
-    let seen = { revision: 0, atMs: 0 };
+    const rival = new LockObserver(clock, 0);
     for (;;) {
       const revision = (await store.range({ key })).kvs[0]?.modRevision ?? 0;
-      if (revision !== seen.revision) seen = { revision, atMs: clock.monotonicMs() };
-      const isFree = revision === 0 || clock.monotonicMs() - seen.atMs >= setupLock.expiryMs;
+      rival.observe(revision);
+      const isFree = revision === 0 || rival.unchangedMs >= setupLock.expiryMs;
+      const takenMs = clock.monotonicMs();
       const response = isFree ? await ifUnchanged(revision, put) : undefined;
-      if (response?.succeeded) return response.revision;
+      if (response?.succeeded) return { revision: response.revision, takenMs };
 
       reporter.progress('Waiting for another backup command');
       await sleep(clock, setupLock.pollMs, signal);
     }
   };
 
-  let held: number;
+  let held: { revision: number; readonly takenMs: number };
   try {
     held = await acquire();
   } catch (error) {
@@ -47,26 +48,27 @@ export async function exclusively<T>(
     return work(signal);
   }
 
-  const lost = new AbortController();
-  let renewal = Promise.resolve();
-  let cancel: Cancel = () => {};
+  const [lost, ended] = [new AbortController(), new AbortController()];
   const renew = async () => {
-    const { succeeded, revision } = await ifUnchanged(held, put);
+    const { succeeded, revision } = await ifUnchanged(held.revision, put);
     if (!succeeded) throw new ConfigError('another backup command has taken over; run this one again');
-    held = revision;
+    held.revision = revision;
+    return true;
   };
-  const renewLater = () => {
-    cancel = clock.after(setupLock.renewMs, () => {
-      renewal = renew().then(renewLater, (error: unknown) => lost.abort(error));
-    });
-  };
-  renewLater();
+  const onExpired = () =>
+    lost.abort(
+      new ConfigError('the store did not renew this command\'s lock in time; check "flotilla status", and run it again'),
+    );
+  const expiry = { takenMs: held.takenMs, afterMs: setupLock.expiryMs, onExpired };
+  const renewing = keepRenewed({ clock, periodMs: setupLock.renewMs, renew, expiry }, ended.signal).catch((error: unknown) =>
+    lost.abort(error),
+  );
 
   try {
     return await work(AbortSignal.any([signal, lost.signal]));
   } finally {
-    await renewal;
-    cancel();
-    await ifUnchanged(held, { deleteRange: { key } }).catch(() => {}); // The lock then expires.
+    ended.abort();
+    await renewing;
+    await ifUnchanged(held.revision, { deleteRange: { key } }).catch(() => {}); // The lock then expires.
   }
 }

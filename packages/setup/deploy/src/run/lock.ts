@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
 import { hasReason, ignoreNotFound, type Lease, type Persisted, resourceTypes } from '@flotilla/api';
-import { ConfigError, sleep, sleepUnlessAborted } from '@flotilla/base';
+import { ConfigError, keepRenewed, LockObserver, sleep } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 
 const lockName = 'flotilla-deploy';
@@ -81,17 +81,16 @@ export class ReleaseLocks {
     const first = await read();
     if (first === undefined) return undefined;
 
-    const startMs = client.clock.monotonicMs();
+    const rival = new LockObserver(client.clock, first.metadata.resourceVersion);
     let isAnnounced = false;
     for (;;) {
       await sleep(client.clock, pollMs, signal);
       const current = await read();
       if (current === undefined) return undefined;
-      if (current.metadata.resourceVersion !== first.metadata.resourceVersion) throw refusal(namespace, current);
+      if (rival.observe(current.metadata.resourceVersion)) throw refusal(namespace, current);
 
-      const silentMs = client.clock.monotonicMs() - startMs;
-      if (silentMs >= durationSeconds * 1_000) return current;
-      if (silentMs >= announceAfterMs && !isAnnounced) {
+      if (rival.unchangedMs >= durationSeconds * 1_000) return current;
+      if (rival.unchangedMs >= announceAfterMs && !isAnnounced) {
         print(`Waiting up to ${durationSeconds}s for the lock of an interrupted release to expire.`);
         isAnnounced = true;
       }
@@ -104,19 +103,34 @@ export class ReleaseLocks {
     const leases = client.resource(resourceTypes.leases);
     const options = () => ({ namespace, signal: AbortSignal.timeout(requestTimeoutMs) });
     const isOurs = { op: 'test', path: '/spec/holderIdentity', value: this.#identity };
+    const touch = () => {
+      const patch = [isOurs, { op: 'add', path: '/spec/renewTime', value: this.#now() }];
+      return leases.patch(lockName, patch, { ...options(), type: 'json' });
+    };
 
-    for (;;) {
-      await sleepUnlessAborted(client.clock, renewalMs, this.#stop.signal);
+    let isWorthUnlocking = true;
+    const renew = async () => {
       try {
-        const patch = [isOurs, { op: 'add', path: '/spec/renewTime', value: this.#now() }];
-        const { uid, resourceVersion } = (await leases.patch(lockName, patch, { ...options(), type: 'json' })).metadata;
-        if (this.#stop.signal.aborted) await leases.delete(lockName, { ...options(), preconditions: { uid, resourceVersion } });
+        await touch();
+        return true;
       } catch (error) {
-        // After any other error, the next renewal may work, and a Lease that could not be deleted expires.
-        if (hasReason(error, 'Invalid', 'NotFound'))
-          return onLost(new ConfigError(`another release has taken over the lock of namespace ${namespace}`));
+        if (hasReason(error, 'Invalid', 'NotFound')) throw error;
+        // The command has been waiting for this request to end, and must not wait for another timeout.
+        if (this.#stop.signal.aborted) isWorthUnlocking = false;
+        return false;
       }
-      if (this.#stop.signal.aborted) return;
+    };
+
+    try {
+      // Without an expiry, because a release outlasts an outage of the API, during which it changes nothing.
+      await keepRenewed({ clock: client.clock, periodMs: renewalMs, renew }, this.#stop.signal);
+      if (!isWorthUnlocking) return;
+      const { uid, resourceVersion } = (await touch()).metadata;
+      await leases.delete(lockName, { ...options(), preconditions: { uid, resourceVersion } });
+    } catch (error) {
+      // After any other error, the Lease expires.
+      if (hasReason(error, 'Invalid', 'NotFound'))
+        onLost(new ConfigError(`another release has taken over the lock of namespace ${namespace}`));
     }
   }
 
