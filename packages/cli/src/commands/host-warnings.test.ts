@@ -3,15 +3,16 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { type Cluster, type ProcessSpec, readCertificates, StateDir } from '@flotilla/cluster';
+import { type Cluster, type ProcessSpec, readCertificates } from '@flotilla/cluster';
 import { runOperation } from '@flotilla/machine';
 import { TestAuthority } from '@flotilla/process/testing';
+import { SupervisedDir } from '@flotilla/supervisor';
 import { hostWarnings } from './host-warnings.js';
 
 function setUp(t: TestContext) {
   const HOME = mkdtempSync(join(tmpdir(), 'flotilla-warnings-'));
   t.after(() => rmSync(HOME, { recursive: true }));
-  const state = new StateDir(join(HOME, 'state'));
+  const state = new SupervisedDir(join(HOME, 'state'));
   state.save({
     cluster: {} as Cluster,
     specs: [{ args: [`--tls-cert-file=${state.pki}/kubelet.crt`] } as unknown as ProcessSpec],

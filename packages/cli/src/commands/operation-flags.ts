@@ -1,5 +1,5 @@
-import type { StateDir } from '@flotilla/cluster';
 import { runOperation } from '@flotilla/machine';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import type { Command } from 'commander';
 import { interruptible } from './backup/signals.js';
 import type { SelectionFlags } from './command.js';
@@ -22,7 +22,7 @@ export function addFilenameFlag(command: Command): Command {
 
 /** Runs an operation until it is done, or until Ctrl-C, after which it cleans up and releases its lock. */
 export function runInterruptibly<Input>(
-  state: StateDir,
+  state: SupervisedDir,
   operation: Parameters<typeof runOperation<Input>>[1],
   { dryRun }: Pick<OperationFlags, 'dryRun'>,
 ): Promise<void> {

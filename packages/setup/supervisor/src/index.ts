@@ -21,6 +21,7 @@ export { lastLogLine, lastProblem } from './control/last-log-line.js';
 export { spawnSupervisor } from './control/spawn-supervisor.js';
 export { processCause, processMilestones, startupFailure } from './control/startup.js';
 export { stopProcesses } from './control/stop-processes.js';
+export { type Control, SupervisedDir } from './control/supervised-dir.js';
 export { printWarnings, warningLines, warningText } from './control/warnings.js';
 export { Namespaces } from './hosts/namespaces.js';
 export { probeChecks } from './node-results.js';

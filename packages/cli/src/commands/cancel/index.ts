@@ -1,6 +1,6 @@
 import { volumeAccess, withControlPlane } from '@flotilla/backup';
-import { StateDir } from '@flotilla/cluster';
 import { cancelOperations, runOnControlPlane } from '@flotilla/machine';
+import { SupervisedDir } from '@flotilla/supervisor';
 import { consoleReporter } from '../backup/output.js';
 import { interruptible } from '../backup/signals.js';
 import { defineCommand, type SelectionFlags } from '../command.js';
@@ -21,7 +21,7 @@ export const cancel = defineCommand<Flags>({
       return 0;
     }
 
-    const state = new StateDir(stateDir);
+    const state = new SupervisedDir(stateDir);
     const machine = state.load()?.machine;
     const count = await interruptible((signal) =>
       machine?.controlPlane && !machine.isRetired

@@ -1,6 +1,6 @@
-import { StateDir } from '@flotilla/cluster';
 import { finishCaRotation, rotateCa } from '@flotilla/machine';
 import { ConfigError } from '@flotilla/process';
+import { SupervisedDir } from '@flotilla/supervisor';
 import { withSelectedCluster } from '../../cluster-name.js';
 import { defineCommand } from '../command.js';
 import { addOperationFlags, forwardedFlags, type OperationFlags, runInterruptibly } from '../operation-flags.js';
@@ -23,7 +23,7 @@ export const rotateCaCommand = defineCommand<Flags>({
     if (options.filename !== undefined)
       return runOverSsh(options.filename, options, ['certs', 'rotate-ca', ...forwardedFlags({ finish, force })]);
 
-    const state = new StateDir(options.stateDir);
+    const state = new SupervisedDir(options.stateDir);
     await runInterruptibly(state, finish ? finishCaRotation(state, force) : rotateCa(state), { dryRun });
 
     const nextSteps = finish

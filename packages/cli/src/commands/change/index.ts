@@ -1,4 +1,3 @@
-import { StateDir } from '@flotilla/cluster';
 import {
   changeAddress,
   changeAddresses,
@@ -9,6 +8,7 @@ import {
   runOperation,
 } from '@flotilla/machine';
 import { ConfigError, listFlag } from '@flotilla/process';
+import { SupervisedDir } from '@flotilla/supervisor';
 import { interruptible } from '../backup/signals.js';
 import { defineCommand, type SubcommandGroup } from '../command.js';
 import { readMembers } from '../init-store/index.js';
@@ -39,7 +39,7 @@ const endpoint = defineCommand<EndpointFlags>({
       .option('--no-virtual-ip', "remove the cluster's virtual IP"),
   async run([text], { stateDir, filename, virtualIp, dryRun }) {
     if (filename === undefined) {
-      await interruptible((signal) => changeEndpoint(new StateDir(stateDir), text, virtualIp, { print, dryRun, signal }));
+      await interruptible((signal) => changeEndpoint(new SupervisedDir(stateDir), text, virtualIp, { print, dryRun, signal }));
       return 0;
     }
 
@@ -63,7 +63,7 @@ const address = defineCommand<AddressFlags>({
   },
   async run([wanted], { stateDir, filename, peers, wait, dryRun }) {
     if (filename === undefined) {
-      const state = new StateDir(stateDir);
+      const state = new SupervisedDir(stateDir);
       const request = { wanted, peers: peers.length === 0 ? [] : readMembers(peers, '--peers'), waits: wait };
       await runOperation(state, changeAddress(state, request, print), { print, dryRun });
       return 0;
@@ -92,7 +92,7 @@ const cidrs = defineCommand<CidrsFlags>({
       'service-cidr': wanted.serviceSubnet,
       'dry-run': dryRun,
     });
-    const state = new StateDir(stateDir);
+    const state = new SupervisedDir(stateDir);
     if (filename === undefined) await runInterruptibly(state, changeCidrs(state, wanted), { dryRun });
     else await connectOverSsh(filename, print, (cluster) => runOnControlPlane(cluster, ['change', 'cidrs', ...flags]));
     return 0;
@@ -105,7 +105,7 @@ const storeHosts = defineCommand<DryRunFlags>({
   description: 'Tell this control plane the addresses of the store hosts, separated by commas, after all of them have moved',
   options: (command) => void addDryRunFlag(command),
   async run([addresses = ''], { stateDir, dryRun }) {
-    const state = new StateDir(stateDir);
+    const state = new SupervisedDir(stateDir);
     await runOperation(state, changeStoreHosts(state, addresses.split(',')), { print, dryRun });
     return 0;
   },

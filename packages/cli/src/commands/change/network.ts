@@ -1,6 +1,6 @@
-import { StateDir } from '@flotilla/cluster';
 import { changeNetwork, defaultNetwork, type NetworkFlags, readNetworkFlags, runOnControlPlane } from '@flotilla/machine';
 import { ConfigError } from '@flotilla/process';
+import { SupervisedDir } from '@flotilla/supervisor';
 import { defineCommand } from '../command.js';
 import { addOperationFlags, forwardedFlags, type OperationFlags, runInterruptibly } from '../operation-flags.js';
 import { connectOverSsh } from '../run-over-ssh.js';
@@ -17,7 +17,7 @@ export const network = defineCommand<OperationFlags & NetworkFlags>({
       .option('--dns-port <port>', `the port of cluster DNS on the nodes; new clusters use ${defaultNetwork.dnsPort}`),
   async run(_, { stateDir, filename, podRouting, dnsPort, dryRun }) {
     if ((podRouting ?? dnsPort) === undefined) throw new ConfigError('nothing to change; give --pod-routing, --dns-port or both');
-    const state = new StateDir(stateDir);
+    const state = new SupervisedDir(stateDir);
     const wanted = readNetworkFlags(
       { podRouting, dnsPort },
       filename === undefined ? state.load()?.machine?.bindPort : undefined,

@@ -1,4 +1,3 @@
-import { StateDir } from '@flotilla/cluster';
 import {
   changeSettings,
   checkNames,
@@ -9,6 +8,7 @@ import {
   signSettingsHere,
 } from '@flotilla/machine';
 import { ConfigError, listFlag } from '@flotilla/process';
+import { SupervisedDir } from '@flotilla/supervisor';
 import { readLimitedAsync } from '@flotilla/system';
 import { Option } from 'commander';
 import { loadDaemon } from '../../daemons.js';
@@ -44,7 +44,7 @@ export const settings = defineCommand<Flags>({
     if (sign) {
       if (path !== undefined || set.length + unset.length + skipCheck.length > 0)
         throw new ConfigError('--sign changes no setting; run it without a file, --set, --unset and --skip-check');
-      await signHereOrOverSsh(new StateDir(stateDir), filename, dryRun);
+      await signHereOrOverSsh(new SupervisedDir(stateDir), filename, dryRun);
       return 0;
     }
 
@@ -53,7 +53,9 @@ export const settings = defineCommand<Flags>({
       : { ...readRequest(path, set, unset), skippedChecks: parseCheckNames(skipCheck) };
     if (forwarded) hangUpWithOutput();
     if (filename === undefined) {
-      await interruptible((signal) => changeSettings(new StateDir(stateDir), request, { print, dryRun, signal, loadDaemon }));
+      await interruptible((signal) =>
+        changeSettings(new SupervisedDir(stateDir), request, { print, dryRun, signal, loadDaemon }),
+      );
       return 0;
     }
     const args = ['change', 'settings', '--forwarded', ...forwardedFlags({ 'dry-run': dryRun })];
@@ -64,7 +66,7 @@ export const settings = defineCommand<Flags>({
   },
 });
 
-async function signHereOrOverSsh(state: StateDir, filename: string | undefined, dryRun: Flags['dryRun']): Promise<void> {
+async function signHereOrOverSsh(state: SupervisedDir, filename: string | undefined, dryRun: Flags['dryRun']): Promise<void> {
   if (filename === undefined) return signSettingsHere(state, { print, dryRun });
   const args = ['change', 'settings', '--sign', ...forwardedFlags({ 'dry-run': dryRun })];
   await connectOverSsh(filename, print, async (cluster) => cluster.flotilla(await chooseControlPlane(cluster), args));

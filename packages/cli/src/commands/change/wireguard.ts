@@ -1,6 +1,6 @@
-import { StateDir } from '@flotilla/cluster';
 import { changeWireguard, runOnControlPlane } from '@flotilla/machine';
 import { ConfigError, parseInteger } from '@flotilla/process';
+import { SupervisedDir } from '@flotilla/supervisor';
 import { wireguard as tunnel } from '@flotilla/system';
 import { defineCommand } from '../command.js';
 import { addOperationFlags, forwardedFlags, type OperationFlags, runInterruptibly } from '../operation-flags.js';
@@ -24,7 +24,7 @@ export const wireguard = defineCommand<Flags>({
     if (word !== 'on' && word !== 'off') throw new ConfigError(`want "on" or "off", not "${word}"`);
     if (word === 'off' && mtu !== undefined) throw new ConfigError('--mtu applies only to "on"');
     if (filename === undefined) {
-      const state = new StateDir(stateDir);
+      const state = new SupervisedDir(stateDir);
       await runInterruptibly(state, changeWireguard(state, word === 'on', mtu), { dryRun });
     } else {
       const args = ['change', 'wireguard', word, ...forwardedFlags({ mtu: mtu?.toString(), 'dry-run': dryRun })];

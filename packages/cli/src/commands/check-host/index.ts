@@ -1,5 +1,5 @@
-import { StateDir } from '@flotilla/cluster';
 import { serveHostAgent } from '@flotilla/machine';
+import { SupervisedDir } from '@flotilla/supervisor';
 import { defineCommand, type SelectionFlags } from '../command.js';
 
 export const checkHost = defineCommand<SelectionFlags>({
@@ -8,7 +8,7 @@ export const checkHost = defineCommand<SelectionFlags>({
   internal: true,
   description: 'Check this host for "create cluster", which sends its requests on standard input',
   async run([sshClient = ''], options) {
-    await serveHostAgent(new StateDir(options.stateDir), sshClient);
+    await serveHostAgent(new SupervisedDir(options.stateDir), sshClient);
     return 0;
   },
 });

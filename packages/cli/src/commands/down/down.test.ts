@@ -8,17 +8,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { test } from 'node:test';
-import { flotillaCommand, identify, localCluster, StateDir } from '@flotilla/cluster';
+import { flotillaCommand, identify, localCluster } from '@flotilla/cluster';
 import { ensureClusterPki } from '@flotilla/cluster/generate-pki';
 import { stopCluster } from '@flotilla/machine';
-import { ControlClient } from '@flotilla/supervisor';
+import { ControlClient, SupervisedDir } from '@flotilla/supervisor';
 import { until } from '@flotilla/testing';
 
 const timeout = 60_000;
 
 /** A real supervisor, of a cluster without processes. */
-async function supervise(t: TestContext): Promise<{ readonly state: StateDir; readonly supervisor: ChildProcess }> {
-  const state = new StateDir(mkdtempSync(join(tmpdir(), 'flotilla-down-')));
+async function supervise(t: TestContext): Promise<{ readonly state: SupervisedDir; readonly supervisor: ChildProcess }> {
+  const state = new SupervisedDir(mkdtempSync(join(tmpdir(), 'flotilla-down-')));
   const options = { nodes: 1, controlPlanes: 1, apiPort: 1, clusterCidr: '127.10.0.0/16', controlPlaneCidr: '127.11.0.0/16' };
   const cluster = localCluster({ ...options, serviceCidr: '127.96.0.0/16' });
   await ensureClusterPki(state.pki, cluster, Date.now());
@@ -56,7 +56,7 @@ test('finds and stops a supervisor whose pid file is truncated', { timeout }, as
 });
 
 test('ignores stale pid files, and signals no process that reuses their PIDs', { timeout }, async (t) => {
-  const state = new StateDir(mkdtempSync(join(tmpdir(), 'flotilla-down-')));
+  const state = new SupervisedDir(mkdtempSync(join(tmpdir(), 'flotilla-down-')));
   t.after(() => rmSync(state.root, { recursive: true }));
   mkdirSync(state.pids);
   writeFileSync(join(state.root, 'supervisor.pid'), JSON.stringify({ pid: process.pid, startTicks: 1 }));

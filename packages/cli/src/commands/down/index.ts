@@ -1,6 +1,7 @@
-import { isMachine, refuseMissingDisks, StateDir } from '@flotilla/cluster';
+import { isMachine, refuseMissingDisks } from '@flotilla/cluster';
 import { deletionReport, isWiped, stopCluster, wipe } from '@flotilla/machine';
 import { ConfigError, withProgress } from '@flotilla/process';
+import { SupervisedDir } from '@flotilla/supervisor';
 import { pathExists } from '@flotilla/system';
 import { defineCommand, type SelectionFlags } from '../command.js';
 
@@ -16,7 +17,7 @@ export const down = defineCommand<Flags>({
       .option('--wipe', "delete the cluster's data, certificates and logs too", false)
       .option('--force', forceHelp, false),
   async run(_, options) {
-    const state = new StateDir(options.stateDir);
+    const state = new SupervisedDir(options.stateDir);
     const onMachine = isMachine(state.load());
     if (onMachine && options.wipe)
       throw new ConfigError(

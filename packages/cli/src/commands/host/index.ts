@@ -10,11 +10,11 @@ import {
   kubeconfigNames,
   type Plan,
   type ProcessSpec,
-  StateDir,
+  type StateDir,
   withExtraArgs,
 } from '@flotilla/cluster';
 import { ConfigError, createLogger } from '@flotilla/process';
-import { ComposeHost, runSupervisor, wasPlaced } from '@flotilla/supervisor';
+import { ComposeHost, runSupervisor, SupervisedDir, wasPlaced } from '@flotilla/supervisor';
 import { pathExists } from '@flotilla/system';
 import { Option } from 'commander';
 import { addClusterFlags, type ClusterFlags, readClusterFlags, readComponentArgs } from '../cluster-flags.js';
@@ -46,7 +46,7 @@ export const host = defineCommand<Flags>({
     );
   },
   async run([name = ''], options) {
-    const state = new StateDir(options.stateDir, options.pkiDir);
+    const state = new SupervisedDir(options.stateDir, options.pkiDir);
     state.loadToChange(); // Refuses the state of a newer release.
     const cluster = readClusterFlags(options);
     const runtime = options.containerRuntimeEndpoint === 'builtin://' ? 'builtin' : 'process';
@@ -55,7 +55,7 @@ export const host = defineCommand<Flags>({
     state.save(saved);
 
     // Link the credentials into the state directory, where other commands look for them.
-    link(state.pki, new StateDir(state.root).pki);
+    link(state.pki, new SupervisedDir(state.root).pki);
     if (hasAdminKubeconfig(saved)) link(join(state.pki, kubeconfigNames.admin), state.kubeconfig);
 
     const isSummary = options.logs === 'summary';

@@ -7,7 +7,6 @@ import {
   type Host,
   key,
   refuseMissingDisks,
-  StateDir,
   type StoreHost,
   storeHostProcesses,
 } from '@flotilla/cluster';
@@ -22,6 +21,7 @@ import {
   waitForStoreListener,
 } from '@flotilla/machine';
 import { ConfigError, listFlag, systemClock } from '@flotilla/process';
+import { SupervisedDir } from '@flotilla/supervisor';
 import { readNetworkInfo } from '@flotilla/system';
 import { defineCommand } from '../command.js';
 
@@ -43,7 +43,7 @@ export const initStore = defineCommand<Flags>({
     command.option('--join', 'add this machine to a running store, replacing a lost member that had its address', false);
   },
   async run(_, flags) {
-    const state = new StateDir(flags.stateDir);
+    const state = new SupervisedDir(flags.stateDir);
     refuseMissingDisks(state);
     const members = readMembers(flags.members);
     const host = ownMember(members);

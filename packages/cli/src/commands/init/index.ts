@@ -12,7 +12,7 @@ import {
   machineProcesses,
   type ProcessSpec,
   parseDisabledAddons,
-  StateDir,
+  type StateDir,
 } from '@flotilla/cluster';
 import {
   addKubeadmFlags,
@@ -71,7 +71,7 @@ import {
   withoutDefaults,
 } from '@flotilla/machine';
 import { booleanFlag, ConfigError, listFlag, systemClock } from '@flotilla/process';
-import { printWarnings, withAddOnRuntime } from '@flotilla/supervisor';
+import { printWarnings, SupervisedDir, withAddOnRuntime } from '@flotilla/supervisor';
 import { loadDaemon } from '../../daemons.js';
 import { exitOnSignals, interruptible } from '../backup/signals.js';
 import { defineCommand } from '../command.js';
@@ -146,7 +146,7 @@ export const init = defineCommand<Flags>({
     addKubeadmFlags(command, 'init');
   },
   async run(_, flags) {
-    const state = new StateDir(flags.stateDir);
+    const state = new SupervisedDir(flags.stateDir);
     const config = flags.config === undefined ? nothing : readConfigFile(flags.config);
     const { dryRun, skipped, warnings } = readKubeadmFlags('init', { ...flags }, config.init);
     for (const warning of warnings) console.error(`Warning: ${warning}`);
@@ -216,7 +216,7 @@ export const init = defineCommand<Flags>({
 });
 
 /** The tokens and the certificate key: those that the user has given, else those of an earlier run, else new ones. */
-async function joinCredentials(state: StateDir, flags: Flags, config: KubeadmConfig) {
+async function joinCredentials(state: SupervisedDir, flags: Flags, config: KubeadmConfig) {
   const nowMs = systemClock.wallMs();
   const defaultToken = nodeToken('Created by "flotilla init" for joining machines.', tokenTtlMs);
   const given = {
@@ -231,7 +231,7 @@ async function joinCredentials(state: StateDir, flags: Flags, config: KubeadmCon
 }
 
 async function preflightChecks(
-  state: StateDir,
+  state: SupervisedDir,
   machine: Machine,
   specs: readonly ProcessSpec[],
   dryRun: boolean,

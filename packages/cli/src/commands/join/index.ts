@@ -1,6 +1,6 @@
 import { hasReason } from '@flotilla/api';
 import { refusePreparedRestore } from '@flotilla/backup';
-import { controlPlaneTaint, type Machine, machineProcesses, StateDir } from '@flotilla/cluster';
+import { controlPlaneTaint, type Machine, machineProcesses, type StateDir } from '@flotilla/cluster';
 import {
   addKubeadmFlags,
   addMachineFlags,
@@ -48,7 +48,7 @@ import {
   withClient,
 } from '@flotilla/machine';
 import { ConfigError, listFlag, systemClock } from '@flotilla/process';
-import { printWarnings, withAddOnRuntime } from '@flotilla/supervisor';
+import { printWarnings, SupervisedDir, withAddOnRuntime } from '@flotilla/supervisor';
 import { loadDaemon } from '../../daemons.js';
 import { defineCommand } from '../command.js';
 
@@ -97,7 +97,7 @@ export const join = defineCommand<Flags>({
     addKubeadmFlags(command, 'join');
   },
   async run([endpoint], flags) {
-    const state = new StateDir(flags.stateDir);
+    const state = new SupervisedDir(flags.stateDir);
     const config = flags.config === undefined ? noConfig : readConfigFile(flags.config);
     const { dryRun, skipped, warnings } = readKubeadmFlags('join', { ...flags }, config.join);
     for (const warning of [...warnings, ...ignoredDocumentWarnings(config)]) console.error(`Warning: ${warning}`);

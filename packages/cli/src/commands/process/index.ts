@@ -1,7 +1,7 @@
-import { isMachine, StateDir } from '@flotilla/cluster';
+import { isMachine } from '@flotilla/cluster';
 import { startMachine } from '@flotilla/machine';
 import { ConfigError } from '@flotilla/process';
-import { ControlClient } from '@flotilla/supervisor';
+import { ControlClient, SupervisedDir } from '@flotilla/supervisor';
 import { defineCommand, type SelectionFlags, type Subcommand } from '../command.js';
 
 const pastTense = { start: 'Started', stop: 'Stopped', restart: 'Restarted' } as const;
@@ -17,7 +17,7 @@ function processCommand(name: 'start' | 'stop' | 'restart', description: string)
       if (name === 'start') command.option('--no-wait', 'do not wait until the machine works');
     },
     async run(processes, options) {
-      const state = new StateDir(options.stateDir);
+      const state = new SupervisedDir(options.stateDir);
       if (processes.length === 0) return startAll(state, options.wait === true);
       const control = new ControlClient(state);
       for (const process of processes) {
@@ -29,7 +29,7 @@ function processCommand(name: 'start' | 'stop' | 'restart', description: string)
   });
 }
 
-async function startAll(state: StateDir, waits: boolean): Promise<number> {
+async function startAll(state: SupervisedDir, waits: boolean): Promise<number> {
   const saved = state.loadToChange();
   if (saved === undefined || !isMachine(saved))
     throw new ConfigError('specify process names as shown by "flotilla status"; to start a whole cluster, run "flotilla up"');

@@ -1,5 +1,5 @@
-import { StateDir } from '@flotilla/cluster';
 import { recoverStore } from '@flotilla/machine';
+import { SupervisedDir } from '@flotilla/supervisor';
 import { interruptible } from '../backup/signals.js';
 import { defineCommand, type SelectionFlags } from '../command.js';
 import { confirm } from '../confirm.js';
@@ -15,7 +15,7 @@ export const recover = defineCommand<Flags>({
       .option('--dry-run', 'only show what may be lost', false),
   async run(_, { stateDir, force, dryRun }) {
     const isDone = await interruptible((signal) =>
-      recoverStore(new StateDir(stateDir), {
+      recoverStore(new SupervisedDir(stateDir), {
         signal,
         print: console.log,
         async confirm() {

@@ -1,5 +1,5 @@
-import { StateDir } from '@flotilla/cluster';
 import { rejoinStore } from '@flotilla/machine';
+import { SupervisedDir } from '@flotilla/supervisor';
 import { interruptible } from '../backup/signals.js';
 import { defineCommand, type SelectionFlags } from '../command.js';
 
@@ -8,7 +8,7 @@ export const rejoin = defineCommand<SelectionFlags>({
   arguments: '[member]',
   description: "Give a store member that has stopped the other members' data, and keep its own beside it",
   async run([member], options) {
-    await interruptible((signal) => rejoinStore(new StateDir(options.stateDir), member, console.log, signal));
+    await interruptible((signal) => rejoinStore(new SupervisedDir(options.stateDir), member, console.log, signal));
     return 0;
   },
 });

@@ -1,6 +1,7 @@
 import { decrypted, fileSource, lostVolumeAccess, restoreLostImages, withControlPlane } from '@flotilla/backup';
 import { replaceNode } from '@flotilla/machine';
 import { ConfigError } from '@flotilla/process';
+import { SupervisedDir } from '@flotilla/supervisor';
 import { addSourceFlags, repositoryOf, type SourceFlags, stateOf } from '../backup/flags.js';
 import { consoleReporter } from '../backup/output.js';
 import { defineCommand } from '../command.js';
@@ -35,7 +36,8 @@ export const replace = defineCommand<Flags>({
     if (backup === undefined && flags.repository === undefined && (passwordFile ?? identity) !== undefined)
       throw new ConfigError('--password-file and --identity need --backup or --repository');
 
-    const state = stateOf(flags);
+    const { root, pki } = stateOf(flags);
+    const state = new SupervisedDir(root, pki);
     const step = (text: string) => console.log(`[replace] ${text}`);
     const reporter = { ...consoleReporter(), step, warn: (text: string) => step(`Warning: ${text}`) };
     const read = () => decrypted(fileSource(String(backup)), { passwordFile, identityFile: identity });

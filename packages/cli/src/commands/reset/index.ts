@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { basename } from 'node:path';
-import { isMachine, type Machine, refuseMissingDisks, StateDir } from '@flotilla/cluster';
+import { isMachine, type Machine, refuseMissingDisks, type StateDir } from '@flotilla/cluster';
 import {
   hasDataOnOwnDisk,
   keptDirectories,
@@ -12,6 +12,7 @@ import {
   runSteps,
 } from '@flotilla/machine';
 import { ConfigError } from '@flotilla/process';
+import { SupervisedDir } from '@flotilla/supervisor';
 import { pathExists } from '@flotilla/system';
 import { defineCommand, type SelectionFlags } from '../command.js';
 import { confirm } from '../confirm.js';
@@ -33,7 +34,7 @@ export const reset = defineCommand<Flags>({
       .option('--delete-volumes', 'also delete the volumes of which this machine has the only copy', false)
       .option('--dry-run', 'only show the steps, and what happens to each volume', false),
   async run(_, options) {
-    const state = new StateDir(options.stateDir);
+    const state = new SupervisedDir(options.stateDir);
     refuseMissingDisks(state);
     const saved = state.load();
     if (saved !== undefined && !isMachine(saved))

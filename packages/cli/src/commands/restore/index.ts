@@ -1,7 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { backupFiles, type SavedCluster, StateDir } from '@flotilla/cluster';
+import { backupFiles, type SavedCluster } from '@flotilla/cluster';
 import { restoreSteps, runSteps } from '@flotilla/machine';
+import { SupervisedDir } from '@flotilla/supervisor';
 import { withSelectedCluster } from '../../cluster-name.js';
 import { defineCommand, type SelectionFlags } from '../command.js';
 import { forceHelp } from '../down/index.js';
@@ -32,7 +33,7 @@ export const restore = defineCommand<Flags>({
       .option('--dry-run', 'only check the snapshot, and show the steps', false),
   async run([file = ''], options) {
     await refuseBackup(file, options.selection);
-    const state = new StateDir(options.stateDir);
+    const state = new SupervisedDir(options.stateDir);
     const print = console.log;
     const { dryRun } = options;
 

@@ -1,6 +1,6 @@
 import { volumeAccess, withControlPlane } from '@flotilla/backup';
-import { StateDir } from '@flotilla/cluster';
 import { retireNode, runOnControlPlane } from '@flotilla/machine';
+import { SupervisedDir } from '@flotilla/supervisor';
 import { consoleReporter } from '../backup/output.js';
 import { defineCommand } from '../command.js';
 import { addOperationFlags, forwardedFlags, type OperationFlags, runInterruptibly } from '../operation-flags.js';
@@ -25,7 +25,7 @@ export const retire = defineCommand<Flags>({
       return 0;
     }
 
-    const state = new StateDir(stateDir);
+    const state = new SupervisedDir(stateDir);
     const step = (text: string) => print(`[retire] ${text}`);
     const reporter = { ...consoleReporter(), step, warn: (text: string) => step(`Warning: ${text}`) };
     await withControlPlane(state, (plane) =>

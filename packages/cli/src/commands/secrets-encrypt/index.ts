@@ -1,5 +1,5 @@
-import { StateDir } from '@flotilla/cluster';
 import { encryptSecrets, importEncryptionKeys, storedSecrets } from '@flotilla/machine';
+import { SupervisedDir } from '@flotilla/supervisor';
 import { renderColumns } from '../columns.js';
 import { defineCommand, type SelectionFlags, type Subcommand, type SubcommandGroup } from '../command.js';
 import { addDryRunFlag, addOperationFlags, type DryRunFlags, type OperationFlags, runInterruptibly } from '../operation-flags.js';
@@ -9,7 +9,7 @@ const status = defineCommand<SelectionFlags>({
   name: 'status',
   description: 'Count the stored Secrets by the key that encrypts them',
   async run(_, options) {
-    const names = (await storedSecrets(new StateDir(options.stateDir))).map(({ keyName }) => keyName);
+    const names = (await storedSecrets(new SupervisedDir(options.stateDir))).map(({ keyName }) => keyName);
     const rows = [...new Set(names)].map((key) => ({
       KEY: key ?? '<unencrypted>',
       SECRETS: String(names.filter((name) => name === key).length),
@@ -26,7 +26,7 @@ function encrypting(name: 'enable' | 'rotate-keys', description: string): Subcom
     options: addOperationFlags,
     async run(_, options) {
       if (options.filename !== undefined) return runOverSsh(options.filename, options, ['secrets-encrypt', name]);
-      const state = new StateDir(options.stateDir);
+      const state = new SupervisedDir(options.stateDir);
       const { dryRun } = options;
       await runInterruptibly(state, encryptSecrets(state, name), { dryRun });
       if (!dryRun) console.log('All Secrets are encrypted. Backups contain the keys, but store snapshots do not.');
@@ -41,7 +41,7 @@ const importKeys = defineCommand<DryRunFlags>({
   description: "Add the keys of another cluster's pki/encryption-config.yaml, to restore its snapshots",
   options: addDryRunFlag,
   async run([file = ''], options) {
-    const state = new StateDir(options.stateDir);
+    const state = new SupervisedDir(options.stateDir);
     await runInterruptibly(state, importEncryptionKeys(state, file), { dryRun: options.dryRun });
     return 0;
   },

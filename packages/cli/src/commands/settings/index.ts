@@ -1,5 +1,5 @@
-import { StateDir } from '@flotilla/cluster';
 import { chooseControlPlane, readSettingsText } from '@flotilla/machine';
+import { SupervisedDir } from '@flotilla/supervisor';
 import { defineCommand, type SelectionFlags } from '../command.js';
 import { addFilenameFlag, forwardedFlags } from '../operation-flags.js';
 import { connectOverSsh } from '../run-over-ssh.js';
@@ -14,7 +14,7 @@ export const settings = defineCommand<Flags>({
   async run(_, { stateDir, filename, fileOf }) {
     const text =
       filename === undefined
-        ? await readSettingsText(new StateDir(stateDir), fileOf)
+        ? await readSettingsText(new SupervisedDir(stateDir), fileOf)
         : await connectOverSsh(filename, console.error, async (cluster) =>
             cluster.flotilla(await chooseControlPlane(cluster), ['settings', ...forwardedFlags({ 'file-of': fileOf })]),
           );

@@ -1,7 +1,6 @@
-import { StateDir } from '@flotilla/cluster';
 import { followAddress, isShuttingDown, keepAddress, keepSecuring, storeHostHooks, supervisorHooks } from '@flotilla/machine';
 import { ConfigError } from '@flotilla/process';
-import { runSupervisor, spawnSupervisor } from '@flotilla/supervisor';
+import { runSupervisor, SupervisedDir, spawnSupervisor } from '@flotilla/supervisor';
 import { hasSystemd } from '@flotilla/system';
 import { defineCommand, type SelectionFlags } from '../command.js';
 
@@ -14,7 +13,7 @@ export const supervise = defineCommand<Flags>({
   description: 'Run the processes of a cluster that "up", "init" or "join" prepared, in the foreground',
   options: (command) => void command.option('--keep-pods', 'leave pods running when the supervisor exits', false),
   async run(_, options) {
-    const state = new StateDir(options.stateDir);
+    const state = new SupervisedDir(options.stateDir);
     const saved = state.loadToChange();
     if (saved === undefined) throw new ConfigError(`${state.root} contains no cluster; create one with "flotilla up"`);
     const current = await followAddress(state, saved, console.error);

@@ -1,6 +1,14 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { ConnectionError } from '@flotilla/client';
-import { applyAddons, flagOf, isMachine, openCluster, refuseMissingDisks, type SavedCluster, StateDir } from '@flotilla/cluster';
+import {
+  applyAddons,
+  flagOf,
+  isMachine,
+  openCluster,
+  refuseMissingDisks,
+  type SavedCluster,
+  type StateDir,
+} from '@flotilla/cluster';
 import { secureCluster, stopCluster } from '@flotilla/machine';
 import { ConfigError, systemClock } from '@flotilla/process';
 import {
@@ -9,6 +17,7 @@ import {
   logoutWarning,
   printWarnings,
   requireLinux,
+  SupervisedDir,
   spawnSupervisor,
 } from '@flotilla/supervisor';
 import { withSelectedCluster } from '../../cluster-name.js';
@@ -37,7 +46,7 @@ export const up = defineCommand<SelectionFlags & UpFlags>({
   options: addUpOptions,
   async run(_, given) {
     requireLinux();
-    const state = new StateDir(given.stateDir);
+    const state = new SupervisedDir(given.stateDir);
     const before = state.loadToChange();
     const local = isMachine(before) ? undefined : before;
     const unlockSlots = await lockSlots(given.name, before?.cluster.instance);
@@ -67,7 +76,7 @@ export const up = defineCommand<SelectionFlags & UpFlags>({
 
 async function confirmRunning(
   options: UpOptions,
-  state: StateDir,
+  state: SupervisedDir,
   saved: SavedCluster,
   progress: Progress,
   selection: string,
@@ -90,7 +99,7 @@ async function confirmRunning(
  * Returns the saved state of the running cluster, or undefined if it is stopped. Waits for a shutdown in
  * progress to finish.
  */
-async function runningCluster(state: StateDir): Promise<SavedCluster | undefined> {
+async function runningCluster(state: SupervisedDir): Promise<SavedCluster | undefined> {
   refuseMissingDisks(state);
   state.refuseLiveCopy();
   const responding = await new ControlClient(state).supervisor();
@@ -118,7 +127,7 @@ async function runningCluster(state: StateDir): Promise<SavedCluster | undefined
  */
 async function startCluster(
   options: UpOptions,
-  state: StateDir,
+  state: SupervisedDir,
   progress: Progress,
   running: SavedCluster | undefined,
   onSaved: () => void,
@@ -166,7 +175,7 @@ async function startCluster(
 /** Drains the nodes to be removed, and stops the cluster: its hosts and port forwards are fixed while it runs. */
 async function stopForResize(
   options: UpOptions,
-  state: StateDir,
+  state: SupervisedDir,
   running: SavedCluster,
   progress: Progress,
   signal: AbortSignal,
@@ -190,7 +199,7 @@ function waitContext({ timeoutMs }: UpOptions, state: StateDir, signal: AbortSig
 /** Waits for the cluster's components and completes its setup once the supervisor has started. Each step is idempotent. */
 async function finishSetup(
   options: UpOptions,
-  state: StateDir,
+  state: SupervisedDir,
   saved: SavedCluster,
   progress: Progress,
   signal: AbortSignal,

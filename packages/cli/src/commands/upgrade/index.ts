@@ -1,4 +1,4 @@
-import { isMachine, placeOf, refuseDowngrade, type SavedCluster, StateDir } from '@flotilla/cluster';
+import { isMachine, placeOf, refuseDowngrade, type SavedCluster } from '@flotilla/cluster';
 import {
   addIgnorePreflightFlag,
   checkLine,
@@ -19,6 +19,7 @@ import {
   verifiedArchive,
 } from '@flotilla/machine';
 import { buildInfo, ConfigError, flotillaVersion, unnumberedVersion } from '@flotilla/process';
+import { SupervisedDir } from '@flotilla/supervisor';
 import { loadDaemon } from '../../daemons.js';
 import { renderColumns } from '../columns.js';
 import { defineCommand, type SelectionFlags, type SubcommandGroup } from '../command.js';
@@ -131,8 +132,8 @@ function storeHostVersion({ storeHost, version = unnumberedVersion }: SavedClust
   return { name: storeHost?.host.name ?? '', role: 'store host' as const, version, note: '' };
 }
 
-function openMachine(stateDir: string): { readonly state: StateDir; readonly saved: SavedCluster } {
-  const state = new StateDir(stateDir);
+function openMachine(stateDir: string): { readonly state: SupervisedDir; readonly saved: SavedCluster } {
+  const state = new SupervisedDir(stateDir);
   const saved = state.load();
   if (saved === undefined || !isMachine(saved))
     throw new ConfigError(

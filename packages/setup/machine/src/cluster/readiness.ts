@@ -1,13 +1,13 @@
 import { type Node, resourceTypes } from '@flotilla/api';
 import { type ApiClient, checkReady } from '@flotilla/client';
-import type { Host, StateDir } from '@flotilla/cluster';
+import type { Host } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
 import {
-  ControlClient,
   lastLogLine,
   type ProcessStatus,
   processCause,
   processMilestones,
+  type SupervisedDir,
   startupFailure,
 } from '@flotilla/supervisor';
 import { connectTcp } from '@flotilla/system';
@@ -21,7 +21,7 @@ const startupRestartsMax = 6;
  * Waits until this machine's API server is ready.
  * @throws ConfigError with the last log line of a process that keeps failing
  */
-export async function waitForControlPlane(state: StateDir, client: ApiClient): Promise<void> {
+export async function waitForControlPlane(state: SupervisedDir, client: ApiClient): Promise<void> {
   await withProcessDiagnostics(state, () =>
     waitFor('the API server of this machine', controlPlaneWaitMs, async (reached) => {
       await reportProcessProgress(state, reached);
@@ -34,7 +34,7 @@ export async function waitForControlPlane(state: StateDir, client: ApiClient): P
  * Waits until the node of this machine is Ready and its proxy is healthy.
  * @throws ConfigError
  */
-export async function waitForNode(state: StateDir, client: ApiClient, name: string): Promise<void> {
+export async function waitForNode(state: SupervisedDir, client: ApiClient, name: string): Promise<void> {
   await withProcessDiagnostics(state, () =>
     waitFor(`the node ${name} to be Ready`, nodeWaitMs, async (reached) => {
       const processes = await reportProcessProgress(state, reached);
@@ -51,7 +51,7 @@ export async function waitForNode(state: StateDir, client: ApiClient, name: stri
  * Waits until every process of this machine is healthy.
  * @throws ConfigError
  */
-export async function waitForHealthyProcesses(state: StateDir): Promise<void> {
+export async function waitForHealthyProcesses(state: SupervisedDir): Promise<void> {
   await withProcessDiagnostics(state, () =>
     waitFor('the processes of this machine', controlPlaneWaitMs, async (reached) => {
       const processes = await reportProcessProgress(state, reached);
@@ -65,7 +65,7 @@ export async function waitForHealthyProcesses(state: StateDir): Promise<void> {
  * runs.
  * @throws ConfigError
  */
-export async function waitForStoreListener(state: StateDir, { address }: Host): Promise<void> {
+export async function waitForStoreListener(state: SupervisedDir, { address }: Host): Promise<void> {
   await withProcessDiagnostics(state, () =>
     waitFor('the store member of this machine', controlPlaneWaitMs, async (reached) => {
       await reportProcessProgress(state, reached);
@@ -79,10 +79,10 @@ export async function waitForStoreListener(state: StateDir, { address }: Host): 
  * @throws ConfigError if one keeps failing
  */
 export async function reportProcessProgress(
-  state: StateDir,
+  state: SupervisedDir,
   reached: ReportMilestone,
 ): Promise<readonly ProcessStatus[] | undefined> {
-  const processes = await new ControlClient(state).processes();
+  const processes = await state.control.processes();
   const failure = startupFailure(state, processes ?? [], startupRestartsMax);
   if (failure !== undefined) throw new ConfigError(failure);
   for (const milestone of processMilestones(processes ?? [])) reached(milestone);
@@ -93,12 +93,12 @@ export async function reportProcessProgress(
  * Runs `wait`. If it throws a ConfigError, extends the message with the unhealthy processes and instructions
  * to resume. The message's last line names the cause.
  */
-export async function withProcessDiagnostics(state: StateDir, wait: () => Promise<unknown>): Promise<void> {
+export async function withProcessDiagnostics(state: SupervisedDir, wait: () => Promise<unknown>): Promise<void> {
   try {
     await wait();
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
-    const processes = (await new ControlClient(state).processes()) ?? [];
+    const processes = (await state.control.processes()) ?? [];
     const sick = processes.filter(({ healthy }) => !healthy).map(({ name }) => `  ${name}: ${lastLogLine(state, name)}`);
     throw new ConfigError(
       [

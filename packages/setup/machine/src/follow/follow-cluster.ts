@@ -12,7 +12,7 @@ import { type ApiClient, isTransientError } from '@flotilla/client';
 import { hasStoreMember, type Machine, placeOf, type SavedCluster, type StateDir } from '@flotilla/cluster';
 import { internalAddress, isControlPlane, isRetired, retirement } from '@flotilla/operations';
 import { systemClock } from '@flotilla/process';
-import { ControlClient } from '@flotilla/supervisor';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import { adminConnection, connect, kubeletConnection } from '../cluster/api-clients.js';
 import { findSuccessor } from '../cluster/identity/find-successor.js';
 import { storeMemberOf } from '../cluster/identity/local-member.js';
@@ -38,7 +38,7 @@ import { KeptClient } from './kept-client.js';
  * Carries out this machine's part of the operations that were started elsewhere, or by a boot with a new address.
  * It compares states instead of receiving commands, so a machine that was off catches up.
  */
-export async function followCluster(state: StateDir, log: Logger, signal: AbortSignal): Promise<void> {
+export async function followCluster(state: SupervisedDir, log: Logger, signal: AbortSignal): Promise<void> {
   const kept = new KeptClient(connect);
   signal.addEventListener('abort', () => void kept.close());
   const follower = new SettingsFollower(state, log, (next, skippedChecks) =>
@@ -78,7 +78,7 @@ export function isBeingConfigured(state: StateDir): boolean {
 }
 
 async function followOnce(
-  state: StateDir,
+  state: SupervisedDir,
   saved: SavedCluster,
   kept: KeptClient,
   follower: SettingsFollower,
@@ -128,8 +128,14 @@ async function followOnce(
 }
 
 /** The store member keeps running, because its own removal may need its vote. */
-async function stopForGood(state: StateDir, saved: SavedCluster, machine: Machine, client: ApiClient, node: Node): Promise<void> {
-  const control = new ControlClient(state);
+async function stopForGood(
+  state: SupervisedDir,
+  saved: SavedCluster,
+  machine: Machine,
+  client: ApiClient,
+  node: Node,
+): Promise<void> {
+  const { control } = state;
   const specs = saved.specs.filter(({ component }) => component === 'store');
   const movedVolumes = jsonAnnotation<Record<string, string>>(node, retirement.moved);
   state.save({ ...saved, specs, machine: { ...machine, isRetired: true, movedVolumes } });
@@ -142,7 +148,7 @@ async function stopForGood(state: StateDir, saved: SavedCluster, machine: Machin
     .finally(() => control.reload());
 }
 
-async function stopRemovedMember(state: StateDir, saved: SavedCluster): Promise<void> {
+async function stopRemovedMember(state: SupervisedDir, saved: SavedCluster): Promise<void> {
   const member = storeMemberOf(saved);
   if (member === undefined) return;
 
@@ -151,5 +157,5 @@ async function stopRemovedMember(state: StateDir, saved: SavedCluster): Promise<
   if (isListed) return;
 
   state.save({ ...saved, specs: [] });
-  await new ControlClient(state).reload();
+  await state.control.reload();
 }

@@ -6,7 +6,7 @@ import type { Logger } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { kubeconfigValues, type Machine, type StateDir, withKubeconfigValues, writePrivate } from '@flotilla/cluster';
 import { adoptedRevision, controlPlaneLabel, revisionAnnotation } from '@flotilla/operations';
-import { ControlClient, runRenewal } from '@flotilla/supervisor';
+import { runRenewal, type SupervisedDir } from '@flotilla/supervisor';
 import { publishEndpoint, withEndpoint } from '../cluster/endpoint-settings.js';
 import { downloadSettings } from '../cluster/publish-cluster-config.js';
 import { waitForControlPlane } from '../cluster/readiness.js';
@@ -20,7 +20,7 @@ import { HostsEntryKeeper } from './keep-hosts-entry.js';
  * cluster after its address has changed, or after the restore of an older snapshot.
  */
 export async function followEndpoint(
-  state: StateDir,
+  state: SupervisedDir,
   machine: Machine,
   client: ApiClient,
   node: Node,
@@ -44,7 +44,7 @@ export async function followEndpoint(
   saveMachine(state, { ...machine, settings });
   if (controlPlane) await runRenewal(state);
   else pointNodeAt(state, settings.controlPlaneEndpoint);
-  await new ControlClient(state).reload();
+  await state.control.reload();
   if (controlPlane) await waitForControlPlane(state, client);
 
   const metadata = { annotations: { [revisionAnnotation]: String(settings.endpointRevision) } };

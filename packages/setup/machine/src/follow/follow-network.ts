@@ -1,7 +1,6 @@
 import type { ConfigMap, Node } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
-import type { StateDir } from '@flotilla/cluster';
-import { ControlClient } from '@flotilla/supervisor';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import { networkAnnotation, networkKey, networkOfNode, networkSettingsText, parseNetworkSettings } from '@flotilla/system';
 import { patchSettings } from '../cluster/publish-cluster-config.js';
 import { announceNetwork } from '../local/announce-network.js';
@@ -9,7 +8,7 @@ import { saveMachine } from '../local/configure-machine.js';
 
 /** This machine's part of `flotilla change network`. A control plane that is ahead of the cluster, as after a restore, updates it. */
 export async function followNetwork(
-  state: StateDir,
+  state: SupervisedDir,
   client: ApiClient,
   node: Node,
   { data = {}, metadata }: ConfigMap,
@@ -25,7 +24,7 @@ export async function followNetwork(
   const next = { ...machine, settings: { ...machine.settings, network } };
   const isBehind = network.revision !== own?.revision;
   if (isBehind) saveMachine(state, next);
-  if (isBehind || networkOfNode(node).revision !== network.revision) await new ControlClient(state).reload();
+  if (isBehind || networkOfNode(node).revision !== network.revision) await state.control.reload();
   const announced = node.metadata.annotations?.[networkAnnotation];
   if (announced !== text) await announceNetwork(client, next, announced);
 }

@@ -1,5 +1,5 @@
 import { type Machine, placeOf, type StateDir } from '@flotilla/cluster';
-import { ControlClient } from '@flotilla/supervisor';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import { asAdmin } from '../cluster/api-clients.js';
 import { storeMemberOf } from '../cluster/identity/local-member.js';
 import { patchSettings } from '../cluster/publish-cluster-config.js';
@@ -41,7 +41,7 @@ export async function recordMove(state: StateDir): Promise<void> {
  * Points a control plane's API server at a store host's new address.
  * @returns whether one has moved
  */
-export async function followStoreHosts(state: StateDir, machine: Machine): Promise<boolean> {
+export async function followStoreHosts(state: SupervisedDir, machine: Machine): Promise<boolean> {
   const known = machine.settings.storeHosts;
   if (!machine.controlPlane || known === undefined) return false;
 
@@ -53,7 +53,7 @@ export async function followStoreHosts(state: StateDir, machine: Machine): Promi
 
   await publishStoreHosts(state, current);
   saveMachine(state, { ...machine, settings: { ...machine.settings, storeHosts: current } });
-  await new ControlClient(state).reload();
+  await state.control.reload();
   return true;
 }
 

@@ -1,7 +1,7 @@
 import { type ConfigMap, type Node, resourceTypes, wireguardAnnotation } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
-import type { Machine, StateDir } from '@flotilla/cluster';
-import { ControlClient, firewallPreflight } from '@flotilla/supervisor';
+import type { Machine } from '@flotilla/cluster';
+import { firewallPreflight, type SupervisedDir } from '@flotilla/supervisor';
 import { wireguard } from '@flotilla/system';
 import { patchSettings } from '../cluster/publish-cluster-config.js';
 import { parseWireguardSettings, wireguardKeys, wireguardProgress, wireguardSettingsText } from '../config/wireguard-settings.js';
@@ -11,7 +11,7 @@ import { wireguardProblem } from '../preflight/wireguard-checks.js';
 
 /** This machine's part of `flotilla change wireguard`. A control plane that is ahead of the cluster, as after a restore, updates it. */
 export async function followWireguard(
-  state: StateDir,
+  state: SupervisedDir,
   client: ApiClient,
   node: Node,
   { data = {}, metadata }: ConfigMap,
@@ -33,7 +33,7 @@ export async function followWireguard(
     const isBehind = published.revision !== own?.revision;
     if (isBehind) saveMachine(state, { ...machine, settings: { ...machine.settings, wireguard: published } });
     if (isBehind || annotations[wireguardProgress.revision] !== revision) {
-      await new ControlClient(state).reload();
+      await state.control.reload();
       await annotate({ [wireguardProgress.revision]: revision, ...(!published.enabled && { [wireguardAnnotation]: null }) });
     }
   }

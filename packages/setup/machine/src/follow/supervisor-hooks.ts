@@ -1,7 +1,7 @@
 import type { Logger } from '@flotilla/base';
-import type { Machine, StateDir, StoreHost } from '@flotilla/cluster';
+import type { Machine, StoreHost } from '@flotilla/cluster';
 import { completeKeyPairs } from '@flotilla/cluster';
-import type { MachineHooks } from '@flotilla/supervisor';
+import type { MachineHooks, SupervisedDir } from '@flotilla/supervisor';
 import { hasGatewayCredentials } from '../credentials/certificates/gateway-credentials.js';
 import { proxyHasOwnIdentity } from '../credentials/certificates/proxy-credentials.js';
 import { servesForOldAddress } from '../local/address-change.js';
@@ -10,7 +10,7 @@ import { blockPodsUntilEncrypted } from '../local/wireguard-start.js';
 import { allowForwarding } from '../preflight/preflight.js';
 import { keepHostsEntry } from './keep-hosts-entry.js';
 
-export function supervisorHooks(state: StateDir, machine: Machine): MachineHooks {
+export function supervisorHooks(state: SupervisedDir, machine: Machine): MachineHooks {
   return {
     async start(log, signal) {
       completeKeyPairs(state.pki);
@@ -33,7 +33,7 @@ export function supervisorHooks(state: StateDir, machine: Machine): MachineHooks
   };
 }
 
-export function storeHostHooks(state: StateDir, { move }: StoreHost): MachineHooks {
+export function storeHostHooks(state: SupervisedDir, { move }: StoreHost): MachineHooks {
   return {
     async start(log, signal) {
       completeKeyPairs(state.pki);
@@ -45,10 +45,10 @@ export function storeHostHooks(state: StateDir, { move }: StoreHost): MachineHoo
   };
 }
 
-async function startFollowing(state: StateDir, log: Logger, signal: AbortSignal): Promise<void> {
+async function startFollowing(state: SupervisedDir, log: Logger, signal: AbortSignal): Promise<void> {
   void (await import('./follow-cluster.js')).followCluster(state, log, signal);
 }
 
-async function receiveKeys(state: StateDir, log: Logger, signal: AbortSignal): Promise<void> {
+async function receiveKeys(state: SupervisedDir, log: Logger, signal: AbortSignal): Promise<void> {
   await (await import('../credentials/keys/receive-keys.js')).startReceivingKeys(state, log, signal);
 }

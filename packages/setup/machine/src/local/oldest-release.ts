@@ -1,6 +1,6 @@
-import { placeOf, type StateDir } from '@flotilla/cluster';
+import { placeOf } from '@flotilla/cluster';
 import { ConfigError, flotillaVersion, isOlderVersion, unnumberedVersion } from '@flotilla/process';
-import { ControlClient } from '@flotilla/supervisor';
+import type { SupervisedDir } from '@flotilla/supervisor';
 
 /** The oldest release whose processes can run beside this one's. It upgrades every earlier release. */
 export const oldestRelease = { version: '0.9.0', commit: '8d1f1ba08' } as const;
@@ -33,9 +33,9 @@ With a cluster file, one command in the new clone upgrades all machines:
  * A stopped state directory passes, because the data of every release opens.
  * @throws ConfigError if the processes of a release that is too old run here
  */
-export async function refuseOldProcesses(state: StateDir): Promise<void> {
+export async function refuseOldProcesses(state: SupervisedDir): Promise<void> {
   const saved = state.load();
-  const supervisor = await new ControlClient(state).supervisor();
+  const supervisor = await state.control.supervisor();
   const isRunning = supervisor !== undefined || state.loadSupervisor() !== undefined;
   const version = supervisor?.version ?? saved?.version ?? unnumberedVersion;
   if (saved === undefined || !isRunning || !isTooOld(version)) return;

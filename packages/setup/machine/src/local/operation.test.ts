@@ -5,13 +5,14 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { identify, StateDir } from '@flotilla/cluster';
+import { identify } from '@flotilla/cluster';
+import { SupervisedDir } from '@flotilla/supervisor';
 import { cancelOperations } from '../commands/cancel/cancel.js';
 import { runSteps } from '../commands/shared/run-operation.js';
 import { unfinishedOperations } from './journal.js';
 
 function rig(t: TestContext) {
-  const state = new StateDir(mkdtempSync(join(tmpdir(), 'flotilla-steps-')));
+  const state = new SupervisedDir(mkdtempSync(join(tmpdir(), 'flotilla-steps-')));
   t.after(() => rmSync(state.root, { recursive: true }));
   const ran: string[] = [];
   const printed: string[] = [];

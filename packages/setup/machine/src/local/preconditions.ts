@@ -1,6 +1,6 @@
 import type { Machine, StateDir } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
-import { ControlClient } from '@flotilla/supervisor';
+import type { SupervisedDir } from '@flotilla/supervisor';
 
 /** @throws ConfigError unless this is a control plane or node of a cluster */
 export function loadMachine(state: StateDir): Machine {
@@ -31,11 +31,11 @@ export function refuseRetired(machine: Machine | undefined): void {
     );
 }
 
-export async function isRunning(state: StateDir): Promise<boolean> {
-  return (await new ControlClient(state).supervisor()) !== undefined;
+export async function isRunning(state: SupervisedDir): Promise<boolean> {
+  return (await state.control.supervisor()) !== undefined;
 }
 
-export async function refuseStopped(state: StateDir): Promise<void> {
+export async function refuseStopped(state: SupervisedDir): Promise<void> {
   refuseRetired(state.load()?.machine);
   if (!(await isRunning(state)))
     throw new ConfigError('the cluster is not running here; run "flotilla start" on a machine, or "flotilla up"');

@@ -1,9 +1,9 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { flotillaCommand, type StateDir } from '@flotilla/cluster';
+import { flotillaCommand } from '@flotilla/cluster';
 import { proxyVariables } from '@flotilla/http/dial';
 import { ConfigError } from '@flotilla/process';
-import { ControlClient, ensureOciRuntime, spawnSupervisor } from '@flotilla/supervisor';
+import { ensureOciRuntime, type SupervisedDir, spawnSupervisor } from '@flotilla/supervisor';
 import {
   failureDetail,
   hasSystemd,
@@ -76,8 +76,8 @@ export function removePodCgroups(): void {
  * background until the next boot.
  * @returns a description of what runs them, for display
  */
-export async function startService(state: StateDir): Promise<string> {
-  const control = new ControlClient(state);
+export async function startService(state: SupervisedDir): Promise<string> {
+  const { control } = state;
   const processes = await control.processes();
   const running = processes !== undefined;
   // Start a stopped kubelet, because an interrupted `flotilla down` leaves the supervisor running without it.

@@ -1,7 +1,7 @@
 import type { SavedCluster } from '@flotilla/cluster';
 import { flotillaCommand, isMachine, machineProcesses, type StateDir } from '@flotilla/cluster';
 import { systemClock } from '@flotilla/process';
-import { ControlClient, longestGraceMs, Namespaces, stopPods, stopProcesses, terminatingPods } from '@flotilla/supervisor';
+import { longestGraceMs, Namespaces, type SupervisedDir, stopPods, stopProcesses, terminatingPods } from '@flotilla/supervisor';
 import { stopService } from './service.js';
 
 const progressMs = 1_000;
@@ -17,10 +17,10 @@ interface StopOptions {
  * Terminates the pods, then stops every process.
  * @returns whether anything was running
  */
-export async function stopCluster(state: StateDir, { force = false, remove = false }: StopOptions = {}): Promise<boolean> {
+export async function stopCluster(state: SupervisedDir, { force = false, remove = false }: StopOptions = {}): Promise<boolean> {
   state.refuseLiveCopy();
   const saved = state.load();
-  const control = new ControlClient(state);
+  const { control } = state;
   const processes = await control.processes();
 
   for (const { name, pid } of processes?.filter(({ component }) => component === 'kubelet') ?? []) {

@@ -1,7 +1,7 @@
 import { type Logger, sleep, subnetOf } from '@flotilla/base';
-import type { Machine, StateDir } from '@flotilla/cluster';
+import type { Machine } from '@flotilla/cluster';
 import { systemClock } from '@flotilla/process';
-import { ControlClient, runTrial } from '@flotilla/supervisor';
+import { runTrial, type SupervisedDir } from '@flotilla/supervisor';
 import { canaryChain, wireguard } from '@flotilla/system';
 
 /** Long enough to try each endpoint of a peer twice. */
@@ -24,10 +24,10 @@ export async function blockPodsUntilEncrypted({ settings }: Machine, log: Logger
 }
 
 /** Waits a while for this node's tunnel to reach the other nodes. If it does not, the caller's warnings say why. */
-export async function waitForWireguard(state: StateDir, { settings }: Machine): Promise<void> {
+export async function waitForWireguard(state: SupervisedDir, { settings }: Machine): Promise<void> {
   if (settings.wireguard?.enabled !== true) return;
   for (let seconds = 0; seconds < handshakeWaitSeconds; seconds++) {
     await sleep(systemClock, 1_000);
-    if (!(await new ControlClient(state).checks()).some(({ name, ok }) => name === 'wireguard' && !ok)) return;
+    if (!(await state.control.checks()).some(({ name, ok }) => name === 'wireguard' && !ok)) return;
   }
 }

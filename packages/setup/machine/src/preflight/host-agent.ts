@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
-import { type Host, type Machine, machineProcesses, type StateDir, storeHostProcesses } from '@flotilla/cluster';
+import { type Host, type Machine, machineProcesses, storeHostProcesses } from '@flotilla/cluster';
 import { systemClock } from '@flotilla/process';
-import { type FirewallReport, inspectFirewall, type Port, type RequiredTraffic } from '@flotilla/supervisor';
+import { type FirewallReport, inspectFirewall, type Port, type RequiredTraffic, type SupervisedDir } from '@flotilla/supervisor';
 import type { Cidrs } from '../config/standard-cidrs.js';
 import { chooseCidrs } from './cidr-checks.js';
 import { answerProbes, type ProbeResult, sendProbe } from './port-probes.js';
@@ -29,7 +29,7 @@ export interface HostAgent {
 }
 
 /** @param signal closes the listeners */
-export function hostAgent(state: StateDir, signal: AbortSignal): HostAgent {
+export function hostAgent(state: SupervisedDir, signal: AbortSignal): HostAgent {
   setMaxListeners(0, signal);
   return {
     wallMs: async () => systemClock.wallMs(),

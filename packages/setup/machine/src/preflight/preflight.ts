@@ -11,7 +11,14 @@ import {
   tryListen,
 } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
-import { automaticRuntime, ControlClient, installCommand, isInstalled, isRoot, namespacesProblem } from '@flotilla/supervisor';
+import {
+  automaticRuntime,
+  installCommand,
+  isInstalled,
+  isRoot,
+  namespacesProblem,
+  type SupervisedDir,
+} from '@flotilla/supervisor';
 import { ipv6Problem } from '@flotilla/system';
 import type { Check } from './check.js';
 import { cidrProblem } from './cidr-checks.js';
@@ -114,7 +121,7 @@ export const kubeadmManifestChecks = ['kube-apiserver', 'kube-controller-manager
  * @param isFirst whether this machine founds the cluster
  */
 export function machineChecks(
-  state: StateDir,
+  state: SupervisedDir,
   machine: Machine,
   specs: readonly ProcessSpec[],
   dryRun = false,
@@ -165,8 +172,8 @@ async function runtimeProblem(runtime: Machine['runtime']): Promise<string | und
  * Checks that the ports are free. Passes if this machine's supervisor still runs from an earlier
  * attempt.
  */
-export function portChecks(state: StateDir, specs: readonly ProcessSpec[]): Check[] {
-  const running = new ControlClient(state).processes();
+export function portChecks(state: SupervisedDir, specs: readonly ProcessSpec[]): Check[] {
+  const running = state.control.processes();
   const addresses = [...specs.map(({ name, address }) => ({ name, address })), ...peerAddress(specs)];
   return addresses.map(({ name, address }) => {
     const separator = address.lastIndexOf(':');

@@ -2,8 +2,8 @@ import { isIPv4 } from 'node:net';
 import { createInterface } from 'node:readline';
 import { PassThrough } from 'node:stream';
 import { errorMessage } from '@flotilla/base';
-import type { StateDir } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import { type HostAgent, hostAgent } from '../preflight/host-agent.js';
 import { flotilla } from './remote-machines.js';
 import type { RemoteShell } from './ssh.js';
@@ -22,7 +22,7 @@ interface Reply {
 }
 
 /** Answers calls on standard input until it ends, as it also does when the SSH connection is lost. */
-export async function serveHostAgent(state: StateDir, sshClient: string): Promise<void> {
+export async function serveHostAgent(state: SupervisedDir, sshClient: string): Promise<void> {
   const ended = new AbortController();
   const methods: Methods = { ...hostAgent(state, ended.signal), sshClient: async () => sshClient };
   const reply = (message: Reply) => console.log(replyPrefix + JSON.stringify(message));

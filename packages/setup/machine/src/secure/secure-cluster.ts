@@ -1,4 +1,5 @@
 /** A cluster of an earlier release signs its configuration and encrypts its Secrets, as a new one does. Release 0.9 can run the result. */
+
 import { join } from 'node:path';
 import { resourceTypes } from '@flotilla/api';
 import { type Clock, errorMessage, type Logger, sleepUnlessAborted } from '@flotilla/base';
@@ -6,6 +7,7 @@ import { isTransientError } from '@flotilla/client';
 import { encryptionNotice, keyFileNames, type StateDir } from '@flotilla/cluster';
 import { isControlPlane, olderMachine } from '@flotilla/operations';
 import { systemClock } from '@flotilla/process';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import { connectAsAdmin, withClient } from '../cluster/api-clients.js';
 import { apiServersOf } from '../credentials/keys/install-keys.js';
 import { isBeingConfigured } from '../follow/follow-cluster.js';
@@ -19,7 +21,7 @@ const headStartMs = 60_000;
 const retryMsMax = 600_000;
 
 /** For a command that has upgraded or started a control plane. It never fails, because the supervisor tries again. */
-export async function secureCluster(state: StateDir, print: Print): Promise<void> {
+export async function secureCluster(state: SupervisedDir, print: Print): Promise<void> {
   const warn = (error: unknown) =>
     print(`Warning: ${errorMessage(error)}\nThe control planes keep trying; "flotilla status" warns until they succeed.`);
   try {
@@ -35,7 +37,12 @@ export async function secureCluster(state: StateDir, print: Print): Promise<void
 }
 
 /** For the supervisor of a control plane: finishes what a command did not, as after a power cut or a restore. */
-export async function keepSecuring(state: StateDir, log: Logger, signal: AbortSignal, clock: Clock = systemClock): Promise<void> {
+export async function keepSecuring(
+  state: SupervisedDir,
+  log: Logger,
+  signal: AbortSignal,
+  clock: Clock = systemClock,
+): Promise<void> {
   let pauseMs = checkPeriodMs;
   let wasDue = false;
   for (;;) {
@@ -66,7 +73,7 @@ export async function keepSecuring(state: StateDir, log: Logger, signal: AbortSi
   }
 }
 
-async function isDue(state: StateDir): Promise<boolean> {
+async function isDue(state: SupervisedDir): Promise<boolean> {
   const isKeyHolder = apiServersOf(state).length > 0 && state.load()?.machine?.isRetired !== true;
   return isKeyHolder && ((await needsSignature(state)) || (await needsKey(state)));
 }
@@ -78,7 +85,7 @@ async function waitsForControlPlanes(state: StateDir): Promise<boolean> {
 }
 
 /** @returns the errors. The failure of one part does not prevent the other. */
-async function secure(state: StateDir, print: Print): Promise<readonly unknown[]> {
+async function secure(state: SupervisedDir, print: Print): Promise<readonly unknown[]> {
   async function encrypt(): Promise<void> {
     if (await needsKey(state)) {
       await activateKey(state, print);

@@ -1,5 +1,6 @@
 import type { StateDir } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import { connectAsAdmin, withClient } from '../cluster/api-clients.js';
 import { readSignedConfig } from '../cluster/signed-config.js';
 import { contextOf } from '../commands/shared/run-operation.js';
@@ -18,7 +19,7 @@ export async function needsSignature(state: StateDir): Promise<boolean> {
  * `flotilla change settings --sign` without an owner who reads its list, and so only if `kubeadm-config` agrees with this machine.
  * @throws ConfigError otherwise
  */
-export async function signAutomatically(state: StateDir, print: Print): Promise<void> {
+export async function signAutomatically(state: SupervisedDir, print: Print): Promise<void> {
   // An operation may have changed the ConfigMap, and not yet this machine's endpoint or network.
   const { journal } = await contextOf(state, { isClusterWide: true }, { print });
   const [unfinished] = await journal.read();

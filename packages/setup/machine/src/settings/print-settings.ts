@@ -1,6 +1,6 @@
-import type { StateDir } from '@flotilla/cluster';
 import { isCopiedFile } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import { stringifyYaml } from '@flotilla/yaml';
 import { connectAsAdmin, withClient } from '../cluster/api-clients.js';
 import { refuseStopped } from '../local/preconditions.js';
@@ -10,7 +10,7 @@ import { isClaim, unverifiedShared } from './unverified.js';
 import { appliesTo, assign, difference, machineKeys, nest, pathOf, type Values, valueText } from './values.js';
 
 /** @param fileKey selects the contents of that setting's file instead */
-export async function readSettingsText(state: StateDir, fileKey: string | undefined): Promise<string> {
+export async function readSettingsText(state: SupervisedDir, fileKey: string | undefined): Promise<string> {
   refuseWorker(state);
   await refuseStopped(state);
   const facts = await withClient(connectAsAdmin(state.pki), (client) => observeSettings(state, client));

@@ -5,7 +5,7 @@ import { ConnectionError } from '@flotilla/client';
 import { clusterOf, type Machine, type StateDir } from '@flotilla/cluster';
 import { pollDelayMs } from '@flotilla/operations';
 import { ConfigError, systemClock } from '@flotilla/process';
-import { ControlClient, type ProcessStatus, processCause, processMilestones, runRenewal } from '@flotilla/supervisor';
+import { type ProcessStatus, processCause, processMilestones, runRenewal, type SupervisedDir } from '@flotilla/supervisor';
 import { connectAsAdmin, connectAsKubelet, withClient } from '../cluster/api-clients.js';
 import { saveMachine } from '../local/configure-machine.js';
 import { loadMachine } from '../local/preconditions.js';
@@ -15,8 +15,8 @@ import { settingsTrial } from '../waiting/limits.js';
  * Saves a machine, restarts the daemons whose settings that changes, and waits until they work.
  * @returns why they do not
  */
-export async function restartDaemons(state: StateDir, next: Machine, signal: AbortSignal): Promise<string | undefined> {
-  const control = new ControlClient(state);
+export async function restartDaemons(state: SupervisedDir, next: Machine, signal: AbortSignal): Promise<string | undefined> {
+  const { control } = state;
   const before = (await control.processes()) ?? [];
   const specsBefore = state.load()?.specs ?? [];
   const needsCertificates = !isDeepStrictEqual(clusterOf(loadMachine(state)), clusterOf(next));
@@ -40,7 +40,7 @@ export async function restartDaemons(state: StateDir, next: Machine, signal: Abo
 }
 
 async function waitUntilWorking(
-  state: StateDir,
+  state: SupervisedDir,
   names: readonly string[],
   before: readonly ProcessStatus[],
   signal: AbortSignal,
@@ -52,7 +52,7 @@ async function waitUntilWorking(
   let failedMs = systemClock.monotonicMs();
 
   const check = async () => {
-    const all = (await new ControlClient(state).processes()) ?? [];
+    const all = (await state.control.processes()) ?? [];
     const processes = all.filter(({ name }) => names.includes(name));
     for (const milestone of processMilestones(processes)) deadline.reached(milestone);
     if (processes.some(keepsExiting)) throw new ConfigError(`${processCause(state, processes)}`);

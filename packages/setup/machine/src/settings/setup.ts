@@ -4,7 +4,7 @@ import type { ApiClient } from '@flotilla/client';
 import type { Assignment } from '@flotilla/cluster';
 import { type ClusterSettings, controlPlaneTaint, type Machine, retryLostRaces, type StateDir } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
-import { ControlClient } from '@flotilla/supervisor';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import {
   downloadSettings,
   infoKubeconfig,
@@ -69,9 +69,9 @@ export function checkSharedMentions(before: Machine, shared: readonly Assignment
 }
 
 /** Whether this control plane works, and its supervisor follows changes of the settings. */
-export async function canRollOut(state: StateDir): Promise<boolean> {
+export async function canRollOut(state: SupervisedDir): Promise<boolean> {
   if (readEntries(state).some(({ name }) => name === 'init') || loadMachine(state).settingsProgress === undefined) return false;
-  const processes = await new ControlClient(state).processes();
+  const processes = await state.control.processes();
   return processes?.every(({ component, healthy }) => healthy || !['store', 'apiserver', 'kubelet'].includes(component)) === true;
 }
 

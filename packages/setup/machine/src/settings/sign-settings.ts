@@ -3,6 +3,7 @@ import type { ApiClient } from '@flotilla/client';
 import type { StateDir } from '@flotilla/cluster';
 import { isControlPlane, olderMachine } from '@flotilla/operations';
 import { ConfigError } from '@flotilla/process';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import { connectAsAdmin, withClient } from '../cluster/api-clients.js';
 import { infoKubeconfig, settingsData, uploadSettings } from '../cluster/publish-cluster-config.js';
 import { signConfig, updateSignedConfig } from '../cluster/signed-config.js';
@@ -17,7 +18,7 @@ import { appliesTo, difference, valueText } from './values.js';
 type Options = Pick<RunOptions, 'print' | 'dryRun'>;
 
 /** `flotilla change settings --sign`. */
-export async function signSettingsHere(state: StateDir, options: Options): Promise<void> {
+export async function signSettingsHere(state: SupervisedDir, options: Options): Promise<void> {
   refuseWorker(state);
   await refuseStopped(state);
   await withClient(connectAsAdmin(state.pki), (client) => signSettings(state, client, options));

@@ -1,6 +1,7 @@
 import { errorMessage, sleep } from '@flotilla/base';
 import type { Machine, StateDir } from '@flotilla/cluster';
 import { systemClock } from '@flotilla/process';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import { connectAsAdmin, connectAsKubelet, withClient } from '../cluster/api-clients.js';
 import { loadMachine } from '../local/preconditions.js';
 import { followTrialMs, settingsTrial } from '../waiting/limits.js';
@@ -16,7 +17,7 @@ import { isSameValue } from './values.js';
  * @returns why the machine must go back
  */
 export async function trySettings(
-  state: StateDir,
+  state: SupervisedDir,
   next: Machine,
   skipped: readonly string[],
   signal: AbortSignal,

@@ -5,10 +5,10 @@ import { machineId, machineIdAnnotation, type Node, resourceTypes } from '@floti
 import { ManualClock, seededRandom } from '@flotilla/base';
 import { ApiClient } from '@flotilla/client';
 import { FakeCluster } from '@flotilla/client/testing';
-import { applyObject, kubeconfigNames, type Machine, type StateDir, storePeerUrl, writePrivate } from '@flotilla/cluster';
+import { applyObject, kubeconfigNames, type Machine, storePeerUrl, writePrivate } from '@flotilla/cluster';
 import { controlPlaneLabel } from '@flotilla/operations';
 import { type KeyValueStore, openLocal } from '@flotilla/store-client';
-import { ControlClient } from '@flotilla/supervisor';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import { withStoreClient } from '../credentials/keys/store-access.js';
 import { type FakeMember, FakeMembers, fakeMember } from './fake-members.js';
 import { savedControlPlane } from './saved-control-plane.js';
@@ -26,7 +26,7 @@ interface FakeSupervisor {
 }
 
 export interface RunningMachine {
-  readonly state: StateDir;
+  readonly state: SupervisedDir;
   /** What the API server has besides resources, by path. */
   readonly pages: Map<string, () => string>;
   readonly client: ApiClient;
@@ -40,7 +40,7 @@ export interface RunningMachine {
   nodeNames(): Promise<readonly string[]>;
 }
 
-/** The control plane cp1. During the test, every client reaches fakes of its API server, its store and its supervisor. */
+/** The control plane cp1. During the test, every client reaches fakes of its API server and its store, and `state` a fake supervisor. */
 export async function runningMachine(
   t: TestContext,
   members: FakeMember[] = [fakeMember(1), fakeMember(2)],
@@ -92,7 +92,7 @@ export async function runningMachine(
 }
 
 /** Writes the file in which cp1's member records the members. */
-export function recordMembers({ root }: StateDir, members: readonly FakeMember[]): void {
+export function recordMembers({ root }: SupervisedDir, members: readonly FakeMember[]): void {
   const recorded = members.map(({ id, name, address }) => ({ id, name, peerURLs: [storePeerUrl(address)] }));
   writePrivate(join(root, 'store-members', 'members.json'), JSON.stringify({ members: recorded }));
 }
@@ -104,11 +104,11 @@ function nodeOf(name: string, address: string, id: string | undefined): Node {
   return { apiVersion: 'v1', kind: 'Node', metadata: { name, labels, annotations }, spec: {}, status };
 }
 
-function fakeSupervisor(t: TestContext, state: StateDir): FakeSupervisor {
+function fakeSupervisor(t: TestContext, state: SupervisedDir): FakeSupervisor {
   const supervisor: FakeSupervisor = { isRunning: true, hasIdentity: true, actions: [] };
   const record = async (action: string) => void supervisor.actions.push(action);
   const processes = () => state.load()?.specs.map(({ name, component }) => ({ name, component, wanted: true, healthy: true }));
-  const control = ControlClient.prototype;
+  const { control } = state;
 
   t.mock.method(control, 'supervisor', async () => (supervisor.isRunning && supervisor.hasIdentity ? {} : undefined));
   t.mock.method(control, 'processes', async () => (supervisor.isRunning ? processes() : undefined));

@@ -1,6 +1,6 @@
 import { flotillaCommand, type Host, type SavedCluster, type StateDir } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
-import { ControlClient, stopPods } from '@flotilla/supervisor';
+import { type SupervisedDir, stopPods } from '@flotilla/supervisor';
 import { replacedText } from '../../local/replaced-text.js';
 import { findSuccessor } from './find-successor.js';
 
@@ -18,11 +18,11 @@ export async function refuseReplaced(state: StateDir, withinMs?: number): Promis
 }
 
 /** Stops the pods and daemons for good, as a retirement does. A store member runs until it is removed, because its vote may be needed. */
-export async function yieldToSuccessor(state: StateDir, saved: SavedCluster, successor: Host): Promise<void> {
+export async function yieldToSuccessor(state: SupervisedDir, saved: SavedCluster, successor: Host): Promise<void> {
   const { machine, specs } = saved;
   if (machine === undefined) return;
 
-  const control = new ControlClient(state);
+  const { control } = state;
   await control.terminatePods();
   // A kubelet that the API has rejected since its start does not know the pods that an earlier one left running.
   for (const { podsRootDir } of specs) if (podsRootDir !== undefined) await stopPods(flotillaCommand, podsRootDir);

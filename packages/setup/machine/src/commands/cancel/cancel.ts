@@ -1,5 +1,4 @@
 import type { UnfinishedOperation } from '@flotilla/api';
-import type { StateDir } from '@flotilla/cluster';
 import {
   callOff,
   planCallingOffReplacement,
@@ -8,6 +7,7 @@ import {
   retirementsUnderWay,
   type VolumeAccess,
 } from '@flotilla/operations';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import type { RunOptions } from '../../local/operation.js';
 import { isRunning } from '../../local/preconditions.js';
 import { planCallingOffSettings } from '../change/change-settings.js';
@@ -19,7 +19,11 @@ import { contextOf } from '../shared/run-operation.js';
  * @param access absent on a machine that is not a control plane
  * @returns how many there were
  */
-export async function cancelOperations(state: StateDir, access: VolumeAccess | undefined, options: RunOptions): Promise<number> {
+export async function cancelOperations(
+  state: SupervisedDir,
+  access: VolumeAccess | undefined,
+  options: RunOptions,
+): Promise<number> {
   const isClusterWide = access !== undefined && (await isRunning(state));
 
   const undoOf = (entry: UnfinishedOperation) => {

@@ -1,8 +1,8 @@
 import { isIPv4 } from 'node:net';
 import { defined } from '@flotilla/base';
-import { cert, certificateNames, type Host, placeOf, type StateDir } from '@flotilla/cluster';
+import { cert, certificateNames, type Host, placeOf } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
-import { ControlClient } from '@flotilla/supervisor';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import { primaryAddress, readNetworkInfo } from '@flotilla/system';
 import { storeMemberOf } from '../../cluster/identity/local-member.js';
 import { readyMembers, withStore } from '../../cluster/store-members.js';
@@ -28,7 +28,7 @@ interface AddressRequest {
 
 /** Moves this machine to another of its addresses. */
 export function changeAddress(
-  state: StateDir,
+  state: SupervisedDir,
   { wanted, peers, waits }: AddressRequest,
   print: Print,
 ): Operation<{ readonly isNeeded: boolean; readonly moved: readonly Host[] }> {
@@ -103,7 +103,7 @@ function defaultAddress({ address }: Host): string {
 }
 
 /** Gives a control plane the addresses of the store hosts, when it reaches none from which it could learn them. */
-export function changeStoreHosts(state: StateDir, storeHosts: readonly string[]): Operation {
+export function changeStoreHosts(state: SupervisedDir, storeHosts: readonly string[]): Operation {
   const machine = loadMachine(state);
   return {
     name: 'store-hosts',
@@ -131,7 +131,7 @@ export function changeStoreHosts(state: StateDir, storeHosts: readonly string[])
           saveMachine(state, { ...machine, settings: { ...machine.settings, storeHosts } });
           await startService(state);
           // A supervisor that is just starting may have read the old addresses, and would miss the reload.
-          const control = new ControlClient(state);
+          const { control } = state;
           await waitFor('the supervisor', nodeWaitMs, () => control.supervisor());
           await control.reload();
         },

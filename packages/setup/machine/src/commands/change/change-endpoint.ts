@@ -10,6 +10,7 @@ import {
   planEndpointChange,
 } from '@flotilla/operations';
 import { ConfigError } from '@flotilla/process';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import { findInterface } from '@flotilla/system';
 import { connectAsKubelet, withClient } from '../../cluster/api-clients.js';
 import { withEndpoint } from '../../cluster/endpoint-settings.js';
@@ -33,7 +34,7 @@ import { runOperation } from '../shared/run-operation.js';
  * @param virtualIp false removes the cluster's virtual IP, and undefined keeps it
  */
 export function changeEndpoint(
-  state: StateDir,
+  state: SupervisedDir,
   text: string | undefined,
   virtualIp: string | false | undefined,
   options: RunOptions,
@@ -112,7 +113,7 @@ async function checkApiAt(state: StateDir, endpoint: string, fix: string): Promi
     throw new ConfigError(`${endpoint} does not lead to an API server of this cluster (${problem}); ${fix}`);
 }
 
-function ofNode(state: StateDir, machine: Machine, endpoint: string): Operation {
+function ofNode(state: SupervisedDir, machine: Machine, endpoint: string): Operation {
   return {
     name: 'endpoint',
     command: `flotilla change endpoint ${endpoint}`,

@@ -2,6 +2,7 @@ import { defined } from '@flotilla/base';
 import type { StateDir } from '@flotilla/cluster';
 import type { Plan } from '@flotilla/operations';
 import { systemClock } from '@flotilla/process';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import { readyMembers } from '../../cluster/store-members.js';
 import type { Operation, RunOptions } from '../../local/operation.js';
 import { awaitFacts, withAdmin } from '../../settings/await-facts.js';
@@ -22,7 +23,7 @@ type Facts = SettingsFacts & StoredRecord;
 
 /** Shows what a request changes, and applies it on one machine at a time. After a failure or Ctrl-C, it takes the change back. */
 export function changeSettings(
-  state: StateDir,
+  state: SupervisedDir,
   request: SettingsRequest,
   options: RunOptions & { readonly loadDaemon: LoadDaemon },
 ): Promise<void> {

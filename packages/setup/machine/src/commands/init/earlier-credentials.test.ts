@@ -3,8 +3,9 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { StateDir, writePrivate } from '@flotilla/cluster';
+import { writePrivate } from '@flotilla/cluster';
 import { systemClock } from '@flotilla/process';
+import { SupervisedDir } from '@flotilla/supervisor';
 import { createToken, uploadCertificates } from '../../cluster/publish-cluster-config.js';
 import type { TokenOptions } from '../../config/tokens/bootstrap-token.js';
 import { runningMachine } from '../../testing/running-machine.js';
@@ -69,7 +70,7 @@ test('a repeated init reuses the certificate key unless that expires soon', asyn
 });
 
 test('the first init has no earlier credentials', async (t) => {
-  const state = new StateDir(join(savedControlPlane(t).root, 'new'));
+  const state = new SupervisedDir(join(savedControlPlane(t).root, 'new'));
   const given = { tokens: [{ token: undefined, options }], certificateKey: undefined };
   assert.deepEqual(await withEarlierCredentials(state, given, 0), given);
 });

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { resourceTypes, type Secret } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
-import type { StateDir } from '@flotilla/cluster';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import { connectAsAdmin, withClient } from '../../cluster/api-clients.js';
 import { currentCertificateKey } from '../../cluster/publish-cluster-config.js';
 import { describeToken, type TokenOptions, tokenNamespace, tokenSecretType } from '../../config/tokens/bootstrap-token.js';
@@ -17,7 +17,11 @@ export interface JoinCredentials {
  * Fills in what the user has left open with the tokens and the key that the running cluster already has. A repeated `init` then
  * adds no token, and the join commands that an earlier one has printed keep working.
  */
-export async function withEarlierCredentials(state: StateDir, given: JoinCredentials, nowMs: number): Promise<JoinCredentials> {
+export async function withEarlierCredentials(
+  state: SupervisedDir,
+  given: JoinCredentials,
+  nowMs: number,
+): Promise<JoinCredentials> {
   const machine = state.load()?.machine;
   if (machine === undefined || !(await canRollOut(state))) return given;
   const reading = withClient(connectAsAdmin(state.pki), async (client) => {

@@ -1,6 +1,7 @@
 import type { Assignment } from '@flotilla/cluster';
-import { applyAddons, clusterOf, type Machine, type StateDir } from '@flotilla/cluster';
+import { applyAddons, clusterOf, type Machine } from '@flotilla/cluster';
 import { systemClock } from '@flotilla/process';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import { asAdmin, connectAsAdmin, withClient } from '../../cluster/api-clients.js';
 import {
   allowNodesToJoin,
@@ -27,7 +28,7 @@ interface InitOptions {
 
 /** Makes this machine the first control plane. */
 export function initSteps(
-  state: StateDir,
+  state: SupervisedDir,
   machine: Machine,
   { tokens, key, print, shared = [] }: InitOptions,
 ): readonly NamedStep[] {

@@ -9,10 +9,11 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { resourceTypes, StatusError } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
-import { certificateNames, keyFileNames, StateDir, writePrivate } from '@flotilla/cluster';
+import { certificateNames, keyFileNames, writePrivate } from '@flotilla/cluster';
 import { isControlPlane } from '@flotilla/operations';
 import { systemClock } from '@flotilla/process';
 import { TestAuthority } from '@flotilla/process/testing';
+import { SupervisedDir } from '@flotilla/supervisor';
 import { isolatedNetwork, requires } from '@flotilla/testing';
 import { uploadCertificates, uploadSettings } from '../../cluster/publish-cluster-config.js';
 import { StoreMembers } from '../../cluster/store-members.js';
@@ -155,7 +156,7 @@ test('a join creates certificates that are valid at its time', async (t) => {
   const key = Buffer.alloc(32);
   const nowMs = Date.UTC(2030, 0);
   t.mock.method(systemClock, 'wallMs', () => nowMs);
-  const fresh = new StateDir(join(state.root, 'new'));
+  const fresh = new SupervisedDir(join(state.root, 'new'));
   await uploadCertificates(client, fresh.pki, key, undefined);
 
   const [certificates] = joinControlPlaneSteps(fresh, testMachine('cp2'), { bootstrap: client, key }, () => {});

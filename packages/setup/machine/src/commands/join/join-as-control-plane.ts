@@ -1,16 +1,9 @@
 import { join } from 'node:path';
 import { type ApiClient, loadKubeconfig } from '@flotilla/client';
-import {
-  applyAddons,
-  certificateNames,
-  clusterOf,
-  hasStoreMember,
-  keyFileNames,
-  type Machine,
-  type StateDir,
-} from '@flotilla/cluster';
+import { applyAddons, certificateNames, clusterOf, hasStoreMember, keyFileNames, type Machine } from '@flotilla/cluster';
 import { apiServerAddresses } from '@flotilla/operations';
 import { ConfigError, systemClock } from '@flotilla/process';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import { pathExists } from '@flotilla/system';
 import { connect, connectAsAdmin, withClient } from '../../cluster/api-clients.js';
 import { downloadCertificates } from '../../cluster/publish-cluster-config.js';
@@ -27,7 +20,7 @@ import { retryWhileBusy } from '../../waiting/wait-for.js';
 
 /** Joins this machine as an additional control plane. */
 export function joinControlPlaneSteps(
-  state: StateDir,
+  state: SupervisedDir,
   machine: Machine,
   { bootstrap, key, ignored = [] }: { readonly bootstrap: ApiClient; readonly key: Buffer; readonly ignored?: readonly string[] },
   say: Print,

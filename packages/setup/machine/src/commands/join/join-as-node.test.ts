@@ -5,10 +5,11 @@ import { copyFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { resourceTypes, StatusError } from '@flotilla/api';
-import { kubeconfigNames, StateDir, writePrivate } from '@flotilla/cluster';
+import { kubeconfigNames, writePrivate } from '@flotilla/cluster';
 import { internalAddress } from '@flotilla/operations';
 import { systemClock } from '@flotilla/process';
 import { TestAuthority } from '@flotilla/process/testing';
+import { SupervisedDir } from '@flotilla/supervisor';
 import { uploadSettings } from '../../cluster/publish-cluster-config.js';
 import { signSettings } from '../../settings/sign-settings.js';
 import { withoutSystemd } from '../../testing/fake-program.js';
@@ -46,7 +47,7 @@ test("a machine rejoins if it has the cluster's CA, but not under the name of an
       .patch('cp1', { status: { nodeInfo: { machineID } } } as object, { subresource: 'status' });
   writePrivate(join(state.pki, 'ca.crt'), 'own\n');
   assert.deepEqual([await rejoins('own'), await rejoins('other')], [true, false]);
-  assert.equal(await rejoins('own', new StateDir(join(state.root, 'new'), state.pki)), false);
+  assert.equal(await rejoins('own', new SupervisedDir(join(state.root, 'new'), state.pki)), false);
 
   await addNode('cp1', '192.0.2.1');
   await report('another');
@@ -77,7 +78,7 @@ async function joining(t: TestContext) {
   pages.set('/apis/authorization.k8s.io/v1/selfsubjectaccessreviews', () => '{}');
   pages.set('/version', () => '{"gitVersion":"v1.30.0"}');
 
-  const run = async (state: StateDir, ...ids: readonly string[]) => {
+  const run = async (state: SupervisedDir, ...ids: readonly string[]) => {
     const steps = joinNodeSteps(
       state,
       testMachine('n1'),
@@ -92,7 +93,7 @@ async function joining(t: TestContext) {
 
 test('a first join does not take over a Node of its name', async (t) => {
   const { state, run, registeredAddress } = await joining(t);
-  const fresh = new StateDir(join(state.root, 'new'));
+  const fresh = new SupervisedDir(join(state.root, 'new'));
   await assert.rejects(run(fresh, 'save', 'certificates'), /a node named "n1" already exists/);
   assert.equal(await registeredAddress(), '192.0.2.9');
 });

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { hasReason, ignoreNotFound, resourceTypes } from '@flotilla/api';
 import { type ApiClient, loadKubeconfig } from '@flotilla/client';
 import { certificateNames, kubeconfigNames, type Machine, machineProcesses, type StateDir } from '@flotilla/cluster';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import { parseCertificate, pathExists } from '@flotilla/system';
 import { addonsServing } from '../../cluster/addons-serving.js';
 import { connect, withClient } from '../../cluster/api-clients.js';
@@ -19,7 +20,7 @@ import { retryWhileBusy } from '../../waiting/wait-for.js';
 
 /** Joins this machine as a node, or gives a node that was off for long new credentials. */
 export function joinNodeSteps(
-  state: StateDir,
+  state: SupervisedDir,
   machine: Machine,
   { info, bootstrap }: { readonly info: ClusterInfo; readonly bootstrap: ApiClient },
   say: Print,

@@ -4,7 +4,7 @@ import type { ApiClient } from '@flotilla/client';
 import { type Host, hasStoreMember, type Machine, openCluster, type SavedCluster, type StateDir } from '@flotilla/cluster';
 import { apiServerAddresses, belongingsOf, type MachineIdentity } from '@flotilla/operations';
 import { systemClock } from '@flotilla/process';
-import { ControlClient } from '@flotilla/supervisor';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import { withClient } from '../../cluster/api-clients.js';
 import { controlPlaneHosts } from '../../cluster/control-planes.js';
 import { findSuccessor, identityOf } from '../../cluster/identity/find-successor.js';
@@ -14,7 +14,7 @@ import { recordMemberLeaving } from '../../follow/expected-members.js';
 import type { Print } from '../../local/operation.js';
 
 /** Removes a control plane or store host from its cluster; for a node, only prints how. An unreachable cluster does not block the reset. */
-export async function leaveCluster(state: StateDir, saved: SavedCluster, host: Host, print: Print): Promise<void> {
+export async function leaveCluster(state: SupervisedDir, saved: SavedCluster, host: Host, print: Print): Promise<void> {
   const { machine } = saved;
   const { name, address } = host;
   const self = identityOf(saved, host);
@@ -64,7 +64,7 @@ async function leaveStore({ pki }: StateDir, saved: SavedCluster, self: MachineI
 }
 
 async function leaveAsControlPlane(
-  state: StateDir,
+  state: SupervisedDir,
   machine: Machine,
   self: MachineIdentity,
   client: ApiClient,
@@ -116,8 +116,8 @@ async function leaveAsControlPlane(
   print(`[reset] Removed the member ${name} from the store`);
 }
 
-async function stopAllButStore(state: StateDir): Promise<void> {
-  const control = new ControlClient(state);
+async function stopAllButStore(state: SupervisedDir): Promise<void> {
+  const { control } = state;
   const others = (await control.processes())?.filter(({ component }) => component !== 'store') ?? [];
   // The deletion of the Node may have removed an add-on's process meanwhile. The reset stops whatever is left afterwards.
   await Promise.allSettled(others.map(({ name }) => control.act(name, 'stop')));

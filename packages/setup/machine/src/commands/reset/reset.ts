@@ -1,6 +1,7 @@
-import { flotillaCommand, placeOf, type SavedCluster, type StateDir } from '@flotilla/cluster';
+import { flotillaCommand, placeOf, type SavedCluster } from '@flotilla/cluster';
 import { onlyCopies } from '@flotilla/operations';
 import { withProgress } from '@flotilla/process';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import { failureDetail, runProgramSync } from '@flotilla/system';
 import { removeHostsEntry } from '../../local/hosts-entry.js';
 import { localVolumes } from '../../local/local-volumes.js';
@@ -19,7 +20,7 @@ const cleanupTimeoutMs = 600_000;
  * @param deletesVolumes also those of which it has the only copy
  */
 export function resetSteps(
-  state: StateDir,
+  state: SupervisedDir,
   saved: SavedCluster | undefined,
   print: Print,
   deletesVolumes = false,

@@ -1,6 +1,7 @@
 import { statSync } from 'node:fs';
-import { flagOf, type StateDir } from '@flotilla/cluster';
+import { flagOf } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import { isOnOwnDisk, pathExists } from '@flotilla/system';
 import { asAdmin, connectAsAdmin, withClient } from '../../cluster/api-clients.js';
 import { localMembers, runStoreCommand } from '../../cluster/identity/local-member.js';
@@ -20,7 +21,7 @@ import { refuseRunningPeers } from './running-peers.js';
  * @throws ConfigError if the snapshot is invalid or empty, cannot be decrypted or has no room, or another host's member runs
  */
 export async function restoreSteps(
-  state: StateDir,
+  state: SupervisedDir,
   snapshot: string,
   force: boolean,
   print: Print,

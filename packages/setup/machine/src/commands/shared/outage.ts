@@ -1,12 +1,13 @@
-import { type StateDir, splitEndpoint } from '@flotilla/cluster';
+import { splitEndpoint } from '@flotilla/cluster';
 import { apiServerAddresses } from '@flotilla/operations';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import { connectAsAdmin, withClient } from '../../cluster/api-clients.js';
 import { storeMemberOf } from '../../cluster/identity/local-member.js';
 import { readyMembers } from '../../cluster/store-members.js';
 import { isRunning } from '../../local/preconditions.js';
 
 /** Says so if stopping this machine's daemons stops the API. */
-export async function outageWarning(state: StateDir): Promise<string | undefined> {
+export async function outageWarning(state: SupervisedDir): Promise<string | undefined> {
   const saved = state.load();
   if (saved === undefined || !(await isRunning(state))) return undefined;
   const because = (why: string) => `the API stops until this machine's daemons are back, because ${why}; pods keep running`;

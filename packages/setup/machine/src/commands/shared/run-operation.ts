@@ -1,6 +1,6 @@
-import type { StateDir } from '@flotilla/cluster';
 import { ClusterJournal, type Context, printPlan, runController } from '@flotilla/operations';
 import { progressPrinter, systemClock } from '@flotilla/process';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import { connectAsAdmin, withClient } from '../../cluster/api-clients.js';
 import { machineJournal } from '../../local/journal.js';
 import { refuseOldProcesses } from '../../local/oldest-release.js';
@@ -11,7 +11,7 @@ import { refuseStopped } from '../../local/preconditions.js';
  * Runs an operation on this machine, whether or not an earlier run has left it unfinished.
  * @throws ConfigError if another operation or a release that is too old is running; what `runController` throws
  */
-export async function runOperation<Input>(state: StateDir, operation: Operation<Input>, options: RunOptions): Promise<void> {
+export async function runOperation<Input>(state: SupervisedDir, operation: Operation<Input>, options: RunOptions): Promise<void> {
   if (operation.name !== 'reset') await refuseOldProcesses(state);
 
   const controller = 'next' in operation ? operation : controllerOf(operation, options);
@@ -21,7 +21,7 @@ export async function runOperation<Input>(state: StateDir, operation: Operation<
 }
 
 export async function contextOf(
-  state: StateDir,
+  state: SupervisedDir,
   { isClusterWide, needsFollower }: Pick<Operation, 'isClusterWide' | 'needsFollower'>,
   { print, signal = new AbortController().signal }: RunOptions,
 ): Promise<Context> {
@@ -42,7 +42,7 @@ export async function contextOf(
 }
 
 /** Runs the steps of `flotilla COMMAND`, which print their own output. */
-export function runSteps(state: StateDir, command: string, steps: readonly NamedStep[], options: RunOptions): Promise<void> {
+export function runSteps(state: SupervisedDir, command: string, steps: readonly NamedStep[], options: RunOptions): Promise<void> {
   const name = command.replaceAll(' ', '-');
   return runOperation(state, { name, command: `flotilla ${command}`, isQuiet: true, prepare() {}, steps: () => steps }, options);
 }

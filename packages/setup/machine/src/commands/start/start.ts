@@ -5,7 +5,7 @@ import { ConnectionError } from '@flotilla/client';
 import { kubeconfigNames, type Machine, placeOf, readCertificates, type SavedCluster, type StateDir } from '@flotilla/cluster';
 import { internalAddress } from '@flotilla/operations';
 import { ConfigError, systemClock } from '@flotilla/process';
-import { ControlClient, type ProcessStatus } from '@flotilla/supervisor';
+import type { ProcessStatus, SupervisedDir } from '@flotilla/supervisor';
 import { asAdmin, connectAsKubelet, withClient } from '../../cluster/api-clients.js';
 import { publishEndpoint } from '../../cluster/endpoint-settings.js';
 import { storeMemberOf } from '../../cluster/identity/local-member.js';
@@ -26,7 +26,7 @@ const joinAgain =
   'run the command that "flotilla token create --print-join-command" prints on a control plane, which keeps the volumes';
 
 /** Starts this machine after `down`, or after a boot without systemd. */
-export async function startMachine(state: StateDir, saved: SavedCluster, waits: boolean, print: Print): Promise<void> {
+export async function startMachine(state: SupervisedDir, saved: SavedCluster, waits: boolean, print: Print): Promise<void> {
   await refuseReplaced(state);
   refuseRetired(saved.machine);
 
@@ -73,11 +73,11 @@ export function machineProblem(state: StateDir, nowMs: number = systemClock.wall
  * because machines that are started one after another would otherwise wait for each other.
  * @throws ConfigError with the cause
  */
-export async function waitForMachine(state: StateDir, warn: Print): Promise<void> {
+export async function waitForMachine(state: SupervisedDir, warn: Print): Promise<void> {
   const problem = machineProblem(state);
   if (problem !== undefined) throw new ConfigError(problem);
   const saved = state.load();
-  refuseStoppedStore((await new ControlClient(state).processesOf('store')) ?? []);
+  refuseStoppedStore((await state.control.processesOf('store')) ?? []);
 
   await withProcessDiagnostics(state, () =>
     waitFor('this machine to work', nodeWaitMs, async (reached) => {

@@ -4,17 +4,10 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { ManualClock, seededRandom } from '@flotilla/base';
-import {
-  createEncryptionKey,
-  encryptionConfigText,
-  keyFileNames,
-  type StateDir,
-  storePeerUrl,
-  writePrivate,
-} from '@flotilla/cluster';
+import { createEncryptionKey, encryptionConfigText, keyFileNames, storePeerUrl, writePrivate } from '@flotilla/cluster';
 import { systemClock } from '@flotilla/process';
 import { openLocal } from '@flotilla/store-client';
-import { ControlClient } from '@flotilla/supervisor';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import { LocalMember } from '../../cluster/identity/local-member.js';
 import { StoreMembers } from '../../cluster/store-members.js';
 import { withStoreClient } from '../../credentials/keys/store-access.js';
@@ -23,16 +16,17 @@ import { recoverStore } from './recover.js';
 import { rejoinStore } from './rejoin.js';
 
 /** A running control plane, whose requests to store members fail with the error code. */
-function withoutQuorum(t: TestContext, code: string): { state: StateDir; actions: readonly string[] } {
+function withoutQuorum(t: TestContext, code: string): { state: SupervisedDir; actions: readonly string[] } {
+  const initialCluster = [1, 2].map((n) => `cp${n}=${storePeerUrl(`192.0.2.${n}`)}`).join();
+  const state = savedControlPlane(t, { member: { name: 'cp1', initialCluster, state: 'existing' } });
   const actions: string[] = [];
   for (const method of ['check', 'list', 'revision'] as const)
     t.mock.method(StoreMembers.prototype, method, () => Promise.reject(Object.assign(new Error(code), { code })));
-  t.mock.method(ControlClient.prototype, 'supervisor', async () => ({}));
-  t.mock.method(ControlClient.prototype, 'act', async (_: string, action: string) => void actions.push(action));
+  t.mock.method(state.control, 'supervisor', async () => ({}));
+  t.mock.method(state.control, 'act', async (_: string, action: string) => void actions.push(action));
   t.mock.method(LocalMember.prototype, 'extract', () => ({ revision: 1, term: 1, index: 1, writtenAt: '', members: [] }));
   t.mock.method(LocalMember.prototype, 'restore', () => assert.fail('the data was replaced'));
-  const initialCluster = [1, 2].map((n) => `cp${n}=${storePeerUrl(`192.0.2.${n}`)}`).join();
-  return { state: savedControlPlane(t, { member: { name: 'cp1', initialCluster, state: 'existing' } }), actions };
+  return { state, actions };
 }
 
 test('a recovery that is interrupted at its question starts the member again', { timeout: 20_000 }, async (t) => {

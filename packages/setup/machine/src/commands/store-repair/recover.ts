@@ -1,7 +1,7 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ConfigError, unlessAborted } from '@flotilla/base';
-import type { StateDir } from '@flotilla/cluster';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import { addressOf, type LocalMember, type MemberPosition } from '../../cluster/identity/local-member.js';
 import { RepairSite } from './repair-site.js';
 
@@ -24,7 +24,7 @@ interface Candidate {
  * @returns false if it was not confirmed
  * @throws ConfigError before it changes anything, if the store has a quorum or a running member has newer data
  */
-export async function recoverStore(state: StateDir, options: RecoverOptions): Promise<boolean> {
+export async function recoverStore(state: SupervisedDir, options: RecoverOptions): Promise<boolean> {
   const { print, confirm, signal = new AbortController().signal } = options;
   const site = new RepairSite(state, 'recover');
 

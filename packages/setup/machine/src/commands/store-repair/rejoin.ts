@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { ConfigError, errorMessage, unlessAborted } from '@flotilla/base';
 import { keyFileNames, type StateDir } from '@flotilla/cluster';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import type { LocalMember } from '../../cluster/identity/local-member.js';
 import { refuseReplaced } from '../../cluster/identity/replaced-machine.js';
 import { missingKeys } from '../../credentials/keys/stored-secrets.js';
@@ -16,7 +17,7 @@ import { RepairSite } from './repair-site.js';
  * @throws ConfigError before it changes anything, if this machine was replaced or retired, lacks a key, or the others have no quorum
  */
 export async function rejoinStore(
-  state: StateDir,
+  state: SupervisedDir,
   name: string | undefined,
   print: (line: string) => void,
   signal: AbortSignal = new AbortController().signal,

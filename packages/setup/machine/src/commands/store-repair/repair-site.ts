@@ -1,6 +1,6 @@
 import { ConfigError } from '@flotilla/base';
-import { flagOf, isMachine, outsideAddress, type SavedCluster, type StateDir } from '@flotilla/cluster';
-import { ControlClient } from '@flotilla/supervisor';
+import { flagOf, isMachine, outsideAddress, type SavedCluster } from '@flotilla/cluster';
+import type { Control, SupervisedDir } from '@flotilla/supervisor';
 import { type LocalMember, localMembers } from '../../cluster/identity/local-member.js';
 import { withProcessDiagnostics } from '../../cluster/readiness.js';
 import { looksLikeRejectedCertificate } from '../../cluster/rejected-certificate.js';
@@ -10,13 +10,13 @@ import { waitFor } from '../../waiting/wait-for.js';
 
 /** The host on which a repair command runs: its store members, their supervisor, and the way to the other members. */
 export class RepairSite {
-  readonly state: StateDir;
+  readonly state: SupervisedDir;
   readonly members: readonly LocalMember[];
   readonly #saved: SavedCluster;
-  readonly #control: ControlClient;
+  readonly #control: Control;
 
   /** @throws ConfigError if the host has no member that can be repaired */
-  constructor(state: StateDir, command: string) {
+  constructor(state: SupervisedDir, command: string) {
     const { saved, members } = localMembers(state, command);
     if (members.some(({ spec }) => flagOf(spec, 'members-file') === undefined))
       throw new ConfigError(
@@ -26,7 +26,7 @@ export class RepairSite {
     this.state = state;
     this.members = members;
     this.#saved = saved;
-    this.#control = new ControlClient(state);
+    this.#control = state.control;
   }
 
   /** The addresses of all members that this host knows of. */

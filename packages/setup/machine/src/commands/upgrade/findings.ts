@@ -1,7 +1,8 @@
 import { errorMessage } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
-import { openCluster, type SavedCluster, type StateDir } from '@flotilla/cluster';
+import { openCluster, type SavedCluster } from '@flotilla/cluster';
 import { flotillaVersion } from '@flotilla/process';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import { refuseOldProcesses } from '../../local/oldest-release.js';
 import type { Check } from '../../preflight/check.js';
 import type { LoadDaemon } from '../../settings/check-values.js';
@@ -15,7 +16,7 @@ const apiTimeoutMs = 15_000;
  * A machine that has saved this version has none, so that an interrupted upgrade can be repeated while its daemons are down.
  * @throws ConfigError if it runs a release that is too old. No flag overrides that.
  */
-export async function upgradeFindings(state: StateDir, saved: SavedCluster, load: LoadDaemon): Promise<readonly Check[]> {
+export async function upgradeFindings(state: SupervisedDir, saved: SavedCluster, load: LoadDaemon): Promise<readonly Check[]> {
   if (saved.version === flotillaVersion) return [];
   await refuseOldProcesses(state);
 

@@ -14,7 +14,7 @@ import {
   upgradedKinds,
 } from '@flotilla/cluster';
 import { ConfigError, systemClock, unnumberedVersion, withProgress } from '@flotilla/process';
-import { hasPredecessor, stopAllBut } from '@flotilla/supervisor';
+import { hasPredecessor, type SupervisedDir, stopAllBut } from '@flotilla/supervisor';
 import { addonsServing, addonsWithoutFailover } from '../../cluster/addons-serving.js';
 import { connectAsKubelet, withClient } from '../../cluster/api-clients.js';
 import { runStoreCommand, storeMemberOf } from '../../cluster/identity/local-member.js';
@@ -33,7 +33,12 @@ import { withCurrentAddons } from './follow-addon-settings.js';
 import { withHeartbeats } from './heartbeats.js';
 
 /** Restarts this machine's daemons with the installed version. */
-export function upgradeSteps(state: StateDir, saved: SavedCluster, print: Print, savesSnapshot = true): readonly NamedStep[] {
+export function upgradeSteps(
+  state: SupervisedDir,
+  saved: SavedCluster,
+  print: Print,
+  savesSnapshot = true,
+): readonly NamedStep[] {
   const { pki, data } = state;
   const member = savesSnapshot ? storeMemberOf(saved) : undefined;
   return [
@@ -139,7 +144,7 @@ async function stopForUpgrade(state: StateDir): Promise<void> {
 }
 
 /** An add-on starts only once it has its credentials and its placement, which may be after the other daemons are healthy. */
-async function waitForNewAddons(state: StateDir): Promise<void> {
+async function waitForNewAddons(state: SupervisedDir): Promise<void> {
   for (const spec of state.load()?.specs ?? [])
     await withProcessDiagnostics(state, () =>
       waitFor(`the new ${spec.name} to start`, nodeWaitMs, async () => (hasPredecessor(state, spec) ? undefined : true)),

@@ -10,6 +10,7 @@ import {
 } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { isStoreError } from '@flotilla/store-client';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import { readLimited } from '@flotilla/system';
 import type { Operation } from '../../local/operation.js';
 import { isRunning } from '../../local/preconditions.js';
@@ -23,7 +24,7 @@ import { reencryptSecrets } from './stored-secrets.js';
  * @param action `enable` keeps the active key, if there is one
  */
 export function encryptSecrets(
-  state: StateDir,
+  state: SupervisedDir,
   action: 'enable' | 'rotate-keys',
 ): Extract<Operation<EncryptionKey>, { steps: unknown }> {
   return {
@@ -51,7 +52,7 @@ export function encryptSecrets(
 }
 
 /** Adds the keys of another cluster for decryption, so that its snapshots can be restored. */
-export function importEncryptionKeys(state: StateDir, path: string): Operation<readonly EncryptionKey[]> {
+export function importEncryptionKeys(state: SupervisedDir, path: string): Operation<readonly EncryptionKey[]> {
   return {
     name: 'import-keys',
     command: `flotilla secrets-encrypt import ${shellQuote(resolve(path))}`,
@@ -91,7 +92,7 @@ function readInput(path: string): string {
 }
 
 /** Sends the earlier keys too, for a control plane that has missed one. */
-function share(state: StateDir, added: readonly EncryptionKey[], active?: string): Promise<void> {
+function share(state: SupervisedDir, added: readonly EncryptionKey[], active?: string): Promise<void> {
   return shareKeys(state, () => {
     addEncryptionKeys(state, { keys: added });
     return { encryption: { keys: readEncryptionKeys(state).keys, active } };

@@ -55,14 +55,15 @@ for (const [title, credentials, expected] of [
     write('ca.crt', bundle(credentials.own));
     write(`${certificateNames.kubelet('n1')}.crt`, await issue(credentials.serving));
     const certificate = `client-certificate-data: ${btoa(await issue(credentials.client))}`;
-    write(kubeconfigNames.kubelet('n1'), `    ${authority(credentials.trusted)}\n    ${certificate}\n`);
+    const entries = `clusters:\n- cluster:\n    ${authority(credentials.trusted)}\nusers:\n- user:\n    ${certificate}\n`;
+    write(kubeconfigNames.kubelet('n1'), entries);
     const kubeconfig = `clusters:\n- cluster:\n    server: https://api\n    ${authority(credentials.published)}\n`;
     await applyObject(client, { apiVersion: 'v1', kind: 'ConfigMap', metadata: infoMap, ...{ data: { kubeconfig } } });
 
     // A renewal begins by loading the state, and ends there.
     const { actions } = supervisor;
     const nodes = client.resource<Node>(resourceTypes.nodes);
-    const renewing = { pki: state.pki, load: () => assert.fail('renew') } as unknown as typeof state;
+    const renewing = { pki: state.pki, control: state.control, load: () => assert.fail('renew') } as unknown as typeof state;
     const follow = async () => followPublishedCa(renewing, client, await nodes.get('n1'));
     await addNode('n1', '192.0.2.9');
     await follow().catch(({ message }: Error) => actions.push(message));

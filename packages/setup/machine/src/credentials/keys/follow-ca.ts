@@ -4,6 +4,7 @@ import { type Node, type Persisted, resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { certificateNames, keyFileNames, kubeconfigValues, type StateDir } from '@flotilla/cluster';
 import { certificatesIn, systemClock } from '@flotilla/process';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import { readClusterInfo } from '../../cluster/publish-cluster-config.js';
 import { bundleId, continuesBundle, readCaBundle, readKeyFiles } from '../../local/key-files.js';
 import { renewCertificates } from '../certificates/renew-certificates.js';
@@ -11,7 +12,7 @@ import { restartComponent } from './install-keys.js';
 import { publishCa, removePreviousCredentials, trustedCasAnnotation } from './published-ca.js';
 
 /** On a worker node: renews its credentials if the cluster's CAs have been rotated, and confirms that on its Node. */
-export async function followPublishedCa(state: StateDir, client: ApiClient, { metadata }: Persisted<Node>): Promise<void> {
+export async function followPublishedCa(state: SupervisedDir, client: ApiClient, { metadata }: Persisted<Node>): Promise<void> {
   const node = metadata.name;
   const { ca } = await readClusterInfo(client);
   const [signer] = certificatesIn(ca);

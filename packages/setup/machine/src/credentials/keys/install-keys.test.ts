@@ -4,7 +4,6 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { createEncryptionKey, encryptionConfigText, keyFileNames, writePrivate } from '@flotilla/cluster';
-import { ControlClient } from '@flotilla/supervisor';
 import { fakeKeyHolders } from '../../testing/key-holders.js';
 import { runningMachine } from '../../testing/running-machine.js';
 import { savedControlPlane } from '../../testing/saved-control-plane.js';
@@ -33,25 +32,27 @@ test('a process is restarted only once the one before is healthy, and a stopped 
   ];
   const events: string[] = [];
   const [, first] = processes;
-  t.mock.method(ControlClient.prototype, 'act', async (name: string) => void events.push(`restart ${name}`));
-  t.mock.method(ControlClient.prototype, 'processesOf', async () => {
+  const state = savedControlPlane(t);
+  t.mock.method(state.control, 'act', async (name: string) => void events.push(`restart ${name}`));
+  t.mock.method(state.control, 'processesOf', async () => {
     first!.healthy = events.at(-1) !== 'restart a';
     events.push('look');
     return processes;
   });
 
-  await restartComponent(savedControlPlane(t), 'kubelet');
+  await restartComponent(state, 'kubelet');
   assert.deepEqual(events, ['look', 'restart a', 'look', 'look', 'restart b', 'look']);
 });
 
 test('a healthy process of the same component does not stand in for the restarted one', async (t) => {
   const states = [true, false, true];
-  t.mock.method(ControlClient.prototype, 'act', async () => {});
-  t.mock.method(ControlClient.prototype, 'processesOf', async () => [
+  const state = savedControlPlane(t);
+  t.mock.method(state.control, 'act', async () => {});
+  t.mock.method(state.control, 'processesOf', async () => [
     { name: 'other', wanted: false, healthy: true },
     { name: 'restarted', wanted: true, healthy: states.shift() },
   ]);
 
-  await restartComponent(savedControlPlane(t), 'kubelet');
+  await restartComponent(state, 'kubelet');
   assert.deepEqual(states, []);
 });

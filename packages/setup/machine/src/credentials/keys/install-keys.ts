@@ -16,7 +16,7 @@ import {
   writePrivate,
 } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
-import { ControlClient } from '@flotilla/supervisor';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import { pathExists } from '@flotilla/system';
 import { connect, withClient } from '../../cluster/api-clients.js';
 import { type KeyFiles, readKeyFiles, rotatedFiles } from '../../local/key-files.js';
@@ -36,7 +36,7 @@ export interface KeyUpdate {
 const pendingName = 'pending-keys.json';
 
 /** Applies an update on this machine, and resolves once its API servers use it. */
-export async function installKeys(state: StateDir, { files, encryption, restart }: KeyUpdate): Promise<void> {
+export async function installKeys(state: SupervisedDir, { files, encryption, restart }: KeyUpdate): Promise<void> {
   if (encryption !== undefined) {
     const hash = createHash('sha256').update(addEncryptionKeys(state, encryption)).digest('hex');
     await waitForApiServers(state, '/metrics', (text) => text.includes(`hash="sha256:${hash}"`));
@@ -143,8 +143,8 @@ async function waitForApiServers(state: StateDir, path: string, isLoaded: (respo
 }
 
 /** Restarts this machine's running processes of a component, one at a time. */
-export async function restartComponent(state: StateDir, component: string): Promise<void> {
-  const control = new ControlClient(state);
+export async function restartComponent(state: SupervisedDir, component: string): Promise<void> {
+  const { control } = state;
   for (const { name, wanted } of (await control.processesOf(component)) ?? []) {
     if (!wanted) continue;
     await control.act(name, 'restart');

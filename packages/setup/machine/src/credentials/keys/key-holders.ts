@@ -2,6 +2,7 @@ import { ignoreNotFound, resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { certificateNames, type Host, hasStoreMember, openCluster, type SavedCluster, type StateDir } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import { connectAsAdmin, withClient } from '../../cluster/api-clients.js';
 import { controlPlaneHosts } from '../../cluster/control-planes.js';
 import { certsSecret } from '../../cluster/publish-cluster-config.js';
@@ -27,7 +28,7 @@ export function loadKeyHolder(state: StateDir): SavedCluster {
 }
 
 /** @throws ConfigError unless every control plane and store host can receive keys */
-export async function checkKeyHolders(state: StateDir): Promise<void> {
+export async function checkKeyHolders(state: SupervisedDir): Promise<void> {
   await refuseStopped(state);
   const { controlPlanes, storeHosts } = await otherKeyHolders(state);
   await withStoreClient(state, (store) => Promise.all([...controlPlanes, ...storeHosts].map((host) => pingHost(store, host))));
@@ -52,7 +53,7 @@ export function withApi<T>(state: StateDir, use: (client: ApiClient) => Promise<
  * The caller holds the cluster's lock.
  * @param plan called once an interrupted update is complete, so that it reads consistent files
  */
-export async function shareKeys(state: StateDir, plan: () => KeyUpdate): Promise<void> {
+export async function shareKeys(state: SupervisedDir, plan: () => KeyUpdate): Promise<void> {
   await refuseStopped(state);
   await completeInstall(state);
 

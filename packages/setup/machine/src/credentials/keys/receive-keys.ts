@@ -1,8 +1,9 @@
 import { errorMessage, type Logger, sleepUnlessAborted, Wakeup } from '@flotilla/base';
-import { ensureStateSecrets, placeOf, type StateDir } from '@flotilla/cluster';
+import { ensureStateSecrets, placeOf } from '@flotilla/cluster';
 import { pollMs } from '@flotilla/operations';
 import { systemClock } from '@flotilla/process';
 import type { KeyValueStore } from '@flotilla/store-client';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import { completeInstall, installKeys } from './install-keys.js';
 import { KeyReceiver, watchRequests } from './key-channel.js';
 import { withStoreClient } from './store-access.js';
@@ -14,13 +15,13 @@ const watchedPollMs = 20_000;
 const busyMs = 60_000;
 
 /** Completes the keys of a control plane or store host before its processes start. Then receives new ones until the signal aborts. */
-export async function startReceivingKeys(state: StateDir, log: Logger, signal: AbortSignal): Promise<void> {
+export async function startReceivingKeys(state: SupervisedDir, log: Logger, signal: AbortSignal): Promise<void> {
   if (state.load()?.machine !== undefined) ensureStateSecrets(state);
   await completeInstall(state);
   void receiveKeys(state, log, signal);
 }
 
-async function receiveKeys(state: StateDir, log: Logger, signal: AbortSignal): Promise<void> {
+async function receiveKeys(state: SupervisedDir, log: Logger, signal: AbortSignal): Promise<void> {
   const receiver = new KeyReceiver((update) => installKeys(state, update));
   let isFailing = false;
 

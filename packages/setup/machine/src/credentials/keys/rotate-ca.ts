@@ -1,5 +1,6 @@
 import { certificateNames, flagOf, keyFileNames, type StateDir } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import { readClusterInfo } from '../../cluster/publish-cluster-config.js';
 import { bundleId, caNames, readCaBundle, readKeyFiles } from '../../local/key-files.js';
 import type { NamedStep, Operation } from '../../local/operation.js';
@@ -13,7 +14,7 @@ const name = 'rotate-ca';
 const command = 'flotilla certs rotate-ca';
 
 /** Replaces the CAs and the service account key. The previous ones stay trusted until `finishCaRotation`. */
-export function rotateCa(state: StateDir): Operation {
+export function rotateCa(state: SupervisedDir): Operation {
   // A repetition after a complete run checks the keys again, but restarts nothing.
   let isRepeated = false;
   return {
@@ -58,7 +59,7 @@ export function rotateCa(state: StateDir): Operation {
 }
 
 /** @param force also if nodes still depend on the previous CA */
-export function finishCaRotation(state: StateDir, force: boolean): Operation {
+export function finishCaRotation(state: SupervisedDir, force: boolean): Operation {
   return {
     name,
     command: `${command} --finish`,
@@ -124,7 +125,7 @@ function nodeSteps(state: StateDir): readonly NamedStep[] {
  * Takes every key holder into a phase of the rotation.
  * @param restart the component to restart afterwards
  */
-function enter(state: StateDir, phase: Phase, restart?: string): Promise<void> {
+function enter(state: SupervisedDir, phase: Phase, restart?: string): Promise<void> {
   return shareKeys(state, () => {
     const files = readKeyFiles(state.pki);
     return { files: { ...files, ...phase(files) }, restart };

@@ -9,9 +9,10 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { test } from 'node:test';
 import { connect, createServer } from 'node:tls';
-import { encryptionConfigText, localCluster, localProcesses, StateDir, writeKeyPair } from '@flotilla/cluster';
+import { encryptionConfigText, localCluster, localProcesses, writeKeyPair } from '@flotilla/cluster';
 import { createNextKeys, ensureStatePki } from '@flotilla/cluster/generate-pki';
 import { CertificateAuthority } from '@flotilla/pki';
+import { SupervisedDir } from '@flotilla/supervisor';
 import { bundleId, continuesBundle, filesOfCa, readCaBundle, readKeyFiles } from '../../local/key-files.js';
 import { completeInstall, installKeys } from './install-keys.js';
 import { keyWarnings } from './key-warnings.js';
@@ -21,7 +22,7 @@ const ranges = { clusterCidr: '127.10.0.0/16', controlPlaneCidr: '127.11.0.0/16'
 const cluster = localCluster({ controlPlanes: 1, nodes: 0, apiPort: 6443, ...ranges });
 
 async function controlPlane(t: TestContext) {
-  const state = new StateDir(mkdtempSync(join(tmpdir(), 'flotilla-keys-')));
+  const state = new SupervisedDir(mkdtempSync(join(tmpdir(), 'flotilla-keys-')));
   t.after(() => rmSync(state.root, { recursive: true }));
   state.save({ cluster, specs: [] });
   await ensureStatePki(state, cluster, Date.now());
@@ -112,7 +113,7 @@ test('a CA that the user provided is not rotated', async (t) => {
 
 test("a store host issues its certificates from the store's new CA", async (t) => {
   const { state, trust, enter } = await controlPlane(t);
-  const other = new StateDir(join(state.root, 'store-host'));
+  const other = new SupervisedDir(join(state.root, 'store-host'));
   const host = { name: 'control-plane-1', address: '127.0.0.1' };
   other.save({ cluster, specs: [], storeHost: { host, members: [host], state: 'new' } });
   for (const phase of [await trust(), signWithNextKeys, dropPreviousKeys]) {

@@ -5,6 +5,7 @@ import { isTransientError } from '@flotilla/client';
 import { flagOf, keyFileNames, type StateDir } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { type KeyValueStore, prefixEnd } from '@flotilla/store-client';
+import type { SupervisedDir } from '@flotilla/supervisor';
 import { pathExists } from '@flotilla/system';
 import { refuseStopped } from '../../local/preconditions.js';
 import { apiServersOf, readEncryptionKeys } from './install-keys.js';
@@ -32,7 +33,7 @@ const encryptedValue = /\0\0..[\w./-]{1,600}k8s:enc:secretbox:v1:(flotilla-[0-9a
 const overlapBytes = 1_024;
 
 /** Reads from the store which key encrypts each Secret. */
-export async function storedSecrets(state: StateDir): Promise<readonly StoredSecret[]> {
+export async function storedSecrets(state: SupervisedDir): Promise<readonly StoredSecret[]> {
   if (apiServersOf(state).length === 0) throw new ConfigError(`${state.root} contains no control plane; run this command on one`);
   await refuseStopped(state);
   return readSecrets(state);
@@ -85,7 +86,7 @@ function readSecrets(state: StateDir, members?: readonly string[], directory = '
  * Has the API server write every Secret that the active key does not encrypt yet.
  * @throws ConfigError naming those that remain, after all others are done
  */
-export async function reencryptSecrets(state: StateDir): Promise<void> {
+export async function reencryptSecrets(state: SupervisedDir): Promise<void> {
   const { active } = readEncryptionKeys(state);
   const outdated = async () => (await storedSecrets(state)).filter(({ keyName }) => keyName !== active);
 

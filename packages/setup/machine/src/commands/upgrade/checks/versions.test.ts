@@ -20,7 +20,7 @@ async function start(t: TestContext, version = '0.9.0') {
   const file = join(state.root, 'cluster.json');
   writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, 'utf8')), version }));
 
-  const site = { state, saved: state.load(), admin: client } as UpgradeSite;
+  const site = { state, saved: state.load(), admin: client } as unknown as UpgradeSite;
   const found = async () => {
     const checks = [oldMachines, oldContainers, unfinishedOperation, unfinishedRestore];
     return (await Promise.all(checks.map((check) => check.find(site)))).flat().map(({ object }) => object);
