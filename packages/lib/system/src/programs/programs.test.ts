@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
-import { setTimeout } from 'node:timers/promises';
+import { setImmediate, setTimeout } from 'node:timers/promises';
 import { ManualClock } from '@flotilla/base';
 import { eventually } from '@flotilla/testing';
 import { ProgramFailed, ProgramTimedOut } from './program-error.js';
@@ -59,6 +59,20 @@ test('a program gets its input, and need not read it', async () => {
 
 test('output does not extend the deadline of a short program', async () => {
   await assert.rejects(runProgram(sh('while echo; do sleep 0.01; done'), { timeoutMs: 100 }), ProgramTimedOut);
+});
+
+test('a program that has finished while this process was blocked has not timed out', async () => {
+  await setImmediate(); // From this phase, the event loop runs its timers before it polls.
+  let pid = 0;
+  const running = runProgram(['echo', 'done'], {
+    timeoutMs: 1,
+    onStart: (started) => {
+      pid = started;
+    },
+  });
+  do Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5);
+  while (isRunning(String(pid)));
+  assert.equal((await running).stdout, 'done\n');
 });
 
 test('an abort kills the program with its children, and rejects with its reason', async () => {

@@ -32,9 +32,14 @@ interface TimeLimit {
   readonly isForProgress: boolean;
 }
 
+/** After this process was suspended or blocked, timers fire first, before it learns that the program has long finished. */
+const catchUpMs = 100;
+
 const realTime: Pick<Clock, 'after'> = {
   after(delayMs, fn) {
-    const timer = setTimeout(fn, delayMs);
+    let timer = setTimeout(() => {
+      timer = setTimeout(fn, catchUpMs);
+    }, delayMs);
     return () => clearTimeout(timer);
   },
 };
