@@ -8,7 +8,7 @@ import { ManualClock } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
 import { unmountBelow, VolumeNotResponding } from '@flotilla/runtimes';
 import { fuse, mountHungFileSystem } from '@flotilla/runtimes/testing';
-import { requires, until } from '@flotilla/testing';
+import { eventually, requires, until } from '@flotilla/testing';
 import { planCopies, requireDirectory, type VolumeBackupDeps } from '../backup/node-volumes.js';
 import { volumeStatsWaitMs } from '../limits.js';
 import { stopPods } from '../stop-pods.js';
@@ -27,11 +27,16 @@ const kinds: Record<string, { volume(share: string): Volume; mountPoint: string 
 };
 
 async function setUp(t: TestContext, mountPoint: string) {
-  let disconnect = () => {};
-  t.after(() => disconnect());
+  let cleanUp = async () => {};
+  t.after(() => cleanUp());
   const node = await open(t, {}, true);
   const share = join(node.dir, mountPoint);
-  disconnect = mountHungFileSystem(share);
+  const disconnect = mountHungFileSystem(share);
+  cleanUp = async () => {
+    disconnect();
+    // A helper that was killed for its timeout is not waited for, and keeps the share busy until it has exited.
+    await eventually('the share is unmounted', () => unmountBelow(share));
+  };
   node.csi.setUp = async () => share;
   node.csi.tearDown = async () => unmountBelow(join(node.dir, 'pods'));
   return { ...node, share };
