@@ -5,12 +5,9 @@ import { type ProgramOptions, RunningProgram } from './running-program.js';
 /** A failure quotes this much of both the start and the end of the standard error. */
 const excerptCharsMax = 16_384;
 
-export interface StreamOptions extends ProgramOptions {
+interface StreamOptions extends ProgramOptions {
   /** How long the program may neither read nor print. Time that it waits for its input's source or for its reader does not count. */
   readonly idleTimeoutMs: number;
-}
-
-interface LineOptions extends StreamOptions {
   /** Gets each line without its newline. If it throws, the program is killed, and the call rejects with that error. */
   readonly onLine?: (line: string, stream: 'stdout' | 'stderr') => void;
 }
@@ -19,7 +16,7 @@ interface LineOptions extends StreamOptions {
  * Runs a program whose work grows with its data, such as an image build, and passes on its lines as it prints them.
  * @throws ProgramError, unless the program exits with 0; the signal's reason; the error of the input
  */
-export async function followProgram(command: Command, options: LineOptions): Promise<void> {
+export async function followProgram(command: Command, options: StreamOptions): Promise<void> {
   const program = new RunningProgram(command, options, { ms: options.idleTimeoutMs, isForProgress: true });
   readLines(program, 'stdout', options);
   await succeeds(command, program, options);
@@ -30,7 +27,7 @@ export async function followProgram(command: Command, options: LineOptions): Pro
  * The program starts at the first read, and is killed if the reader leaves early.
  * @throws after the last chunk: ProgramError, unless the program exits with 0; the signal's reason; the error of the input
  */
-export async function* streamProgram(command: Command, options: LineOptions): AsyncGenerator<Buffer, void, undefined> {
+export async function* streamProgram(command: Command, options: StreamOptions): AsyncGenerator<Buffer, void, undefined> {
   const program = new RunningProgram(command, options, { ms: options.idleTimeoutMs, isForProgress: true });
   const succeeded = succeeds(command, program, options);
   succeeded.catch(() => {}); // It may reject while the reader is busy.
@@ -51,7 +48,7 @@ export async function* streamProgram(command: Command, options: LineOptions): As
   }
 }
 
-async function succeeds(command: Command, program: RunningProgram, options: LineOptions): Promise<void> {
+async function succeeds(command: Command, program: RunningProgram, options: StreamOptions): Promise<void> {
   const stderr = new Excerpt();
   readLines(program, 'stderr', options);
   program.output('stderr')?.on('data', (text: string) => stderr.add(text));
@@ -60,7 +57,7 @@ async function succeeds(command: Command, program: RunningProgram, options: Line
   if (exit.exitCode !== 0) throw new ProgramFailed(command, exit, { stdout: '', stderr: stderr.text });
 }
 
-function readLines(program: RunningProgram, name: 'stdout' | 'stderr', { onLine }: LineOptions): void {
+function readLines(program: RunningProgram, name: 'stdout' | 'stderr', { onLine }: StreamOptions): void {
   const stream = program.output(name)?.setEncoding('utf8');
   stream?.on('data', () => program.recordProgress());
   if (onLine === undefined) return;

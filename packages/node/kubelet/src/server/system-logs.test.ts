@@ -82,4 +82,9 @@ test('a log query reads a file or the journal, and only if it is enabled', async
   assert.match(await get('query=app', false), /^400 log queries are disabled/);
   for (const query of ['query=', 'query=a*', 'query=/app.log&tailLines=1', 'query=a&boot=1', 'query=a&sinceTime=today'])
     assert.match(await get(query), /^400/, query);
+
+  await writeFile(join(dir, 'journalctl'), '#!/bin/sh\nexec sleep 600\n');
+  const { timeout } = AbortSignal;
+  t.mock.method(AbortSignal, 'timeout', () => timeout.call(AbortSignal, 10));
+  assert.match(await get('query=a'), /^200 \n\[incomplete: the query took over 30 s/);
 });
