@@ -26,6 +26,7 @@ export { OptionalKind, type OptionalKindListeners } from './informers/optional-k
 export { changesIn, PendingChanges, type Update } from './informers/pending-changes.js';
 export { type ConnectionConfig, KubeconfigError, loadKubeconfig, sameConnection } from './kubeconfig.js';
 export { attachToPod, type CommandStreams, type ContainerName, execInPod } from './pod-commands/pod-command.js';
+export { inlinePem, type KubeconfigFile, kubeconfigEntry, kubeconfigFileOf } from './kubeconfig-file.js';
 export {
   type CallOptions,
   type DeleteOptions,

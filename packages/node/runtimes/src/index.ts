@@ -28,7 +28,6 @@ export {
   type FileSystemFacts,
   nfsSource,
   pinSubPath,
-  runBounded,
   VolumeNotResponding,
   volumeAccess,
 } from './volumes.js';

@@ -27,15 +27,16 @@ const kinds: Record<string, { volume(share: string): Volume; mountPoint: string 
 };
 
 async function setUp(t: TestContext, mountPoint: string) {
-  let disconnect = () => {};
-  // A helper that was killed holds the share until it has exited, which it may do only once the share is disconnected.
-  t.after(() => {
-    disconnect();
-    return eventually('the share is unmounted', () => unmountBelow(node.dir));
-  });
+  let cleanUp = async () => {};
+  t.after(() => cleanUp());
   const node = await open(t, {}, true);
   const share = join(node.dir, mountPoint);
-  disconnect = mountHungFileSystem(share);
+  const disconnect = mountHungFileSystem(share);
+  cleanUp = async () => {
+    disconnect();
+    // A helper that was killed for its timeout is not waited for, and keeps the share busy until it has exited.
+    await eventually('the share is unmounted', () => unmountBelow(share));
+  };
   node.csi.setUp = async () => share;
   node.csi.tearDown = async () => unmountBelow(join(node.dir, 'pods'));
   return { ...node, share };

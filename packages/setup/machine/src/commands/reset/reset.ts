@@ -1,7 +1,8 @@
-import { spawnSync } from 'node:child_process';
-import { flotillaCommand, placeOf, type SavedCluster, type StateDir } from '@flotilla/cluster';
+import { flotillaCommand, placeOf, type SavedCluster } from '@flotilla/cluster';
 import { onlyCopies } from '@flotilla/operations';
 import { withProgress } from '@flotilla/process';
+import type { SupervisedDir } from '@flotilla/supervisor';
+import { failureDetail, runProgramSync } from '@flotilla/system';
 import { removeHostsEntry } from '../../local/hosts-entry.js';
 import { localVolumes } from '../../local/local-volumes.js';
 import type { NamedStep, Print } from '../../local/operation.js';
@@ -11,12 +12,15 @@ import { deletionReport } from './delete-state.js';
 import { leaveCluster } from './leave-cluster.js';
 import { wipe } from './wipe.js';
 
+/** The cleanup runs a series of programs, each with its own deadline. */
+const cleanupTimeoutMs = 600_000;
+
 /**
  * Removes this machine from its cluster, and deletes its state.
  * @param deletesVolumes also those of which it has the only copy
  */
 export function resetSteps(
-  state: StateDir,
+  state: SupervisedDir,
   saved: SavedCluster | undefined,
   print: Print,
   deletesVolumes = false,
@@ -46,14 +50,14 @@ export function resetSteps(
       id: 'cleanup',
       title: 'Remove the rules and routes of Services and pods',
       run() {
-        const { status, stderr, error } = spawnSync(flotillaCommand[0], [...flotillaCommand.slice(1), 'proxy', '--cleanup'], {
-          encoding: 'utf8',
-        });
-        if (status === 0) print('[reset] Removed rules and routes of Services and pods');
-        else
+        try {
+          runProgramSync([...flotillaCommand, 'proxy', '--cleanup'], { timeoutMs: cleanupTimeoutMs });
+          print('[reset] Removed rules and routes of Services and pods');
+        } catch (error) {
           print(
-            `[reset] Warning: failed to remove the rules and routes of Services and pods (${error?.message ?? stderr.trim()}); run "flotilla proxy --cleanup", or reboot`,
+            `[reset] Warning: failed to remove the rules and routes of Services and pods (${failureDetail(error)}); run "flotilla proxy --cleanup", or reboot`,
           );
+        }
         if (saved?.machine !== undefined) removeHostsEntry();
       },
     },
