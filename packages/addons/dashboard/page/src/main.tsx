@@ -11,12 +11,14 @@ import { selectedTime } from './history/moment.js';
 import { PastObject } from './history/past-object.js';
 import { ObjectView } from './objects/object-view.js';
 import { OpenPort } from './objects/pod-ports.js';
+import { ignoreSecondClick } from './shell/double-click.js';
 import { namespaceQuery } from './shell/namespace-picker.js';
 import { Navigation } from './shell/navigation.js';
 import { currentUrl, Link } from './shell/routing.js';
 import { Search } from './shell/search.js';
 import { SignIn } from './shell/sign-in.js';
 import { theme, themes } from './shell/theme.js';
+import { UnsavedEdits } from './shell/unsaved-edits.js';
 import { ListView } from './tables/list-view.js';
 import { CreateView } from './yaml/create-view.js';
 
@@ -62,6 +64,7 @@ function App() {
             Disconnected from the cluster. The data shown may be out of date. Reconnecting…
           </p>
         )}
+        <UnsavedEdits />
         {error === undefined ? <View /> : <p class="problem">{error}</p>}
       </main>
     </>
@@ -104,5 +107,6 @@ function View() {
   return atMs === undefined ? <ObjectView key={key} {...object} /> : <PastObject key={key} {...object} atMs={atMs} />;
 }
 
+addEventListener('click', ignoreSecondClick, { capture: true });
 const root = document.getElementById('app');
 if (root !== null) render(<App />, root);

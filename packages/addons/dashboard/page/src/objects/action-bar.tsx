@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { KubeObject } from '../api/api.js';
-import { type Resource, resourceOf } from '../api/resources.js';
+import { countText, type Resource, resourceOf } from '../api/resources.js';
 import { namespaceQuery } from '../shell/namespace-picker.js';
 import { listPath, navigate, objectPath } from '../shell/routing.js';
 import { cordon, drain, podsToEvict, remove, restart, restartable, runNow, scalable, scale } from './actions.js';
@@ -15,25 +15,36 @@ interface ActionBarProps {
 export function ActionBar({ resource, object, reload }: ActionBarProps) {
   const [said, setSaid] = useState<{ text: string; isError: boolean }>();
   const [draining, setDraining] = useState<AbortController>();
+  const [running, setRunning] = useState(0);
   // Abort a drain on unmount: the user could no longer see what blocks it, or stop it.
   useEffect(() => () => draining?.abort(), [draining]);
 
   const { plural } = resource;
   const { name } = object.metadata;
-  const run = (doing: string, action: () => Promise<unknown>) => async () => {
+  const run = (doing: string, action: () => Promise<unknown>, done?: string) => async () => {
+    setRunning((count) => count + 1);
     setSaid({ text: `${doing}…`, isError: false });
     try {
       await action();
-      setSaid((before) => (before?.text === `${doing}…` ? undefined : before));
+      const result = done === undefined ? undefined : { text: done, isError: false };
+      setSaid((before) => (before?.text === `${doing}…` ? result : before));
       reload();
     } catch (error) {
       setSaid({ text: (error as Error).message, isError: true });
     }
+    setRunning((count) => count - 1);
   };
 
   const askReplicas = () => {
     const answer = prompt(`Number of replicas for ${name}:`, String(object['spec']?.replicas ?? 1));
-    if (answer !== null && /^\d+$/.test(answer.trim())) void run('Scaling', () => scale(resource, object, Number(answer)))();
+    if (answer === null) return;
+    if (!/^\d{1,9}$/.test(answer.trim()))
+      return setSaid({
+        text: `Not scaled: “${answer}” is not a number of replicas. Enter a whole number, such as 0 or 3.`,
+        isError: true,
+      });
+    const replicas = Number(answer);
+    void run('Scaling', () => scale(resource, object, replicas), `Requested ${countText(replicas, 'replica')}.`)();
   };
 
   const askDrain = async () => {
@@ -58,60 +69,71 @@ export function ActionBar({ resource, object, reload }: ActionBarProps) {
 
   const isClosed = object['spec']?.unschedulable === true;
   return (
-    <div class="actions">
-      {scalable.includes(plural) && (
-        <button type="button" onClick={askReplicas}>
-          Scale
-        </button>
-      )}
-      {restartable.includes(plural) && (
-        <button type="button" onClick={run('Restarting', () => restart(resource, object))}>
-          Restart
-        </button>
-      )}
-      {plural === 'deployments' && (
-        <button type="button" onClick={() => navigate(objectPath(resource, object.metadata.namespace, name, 'revisions'))}>
-          Roll back
-        </button>
-      )}
-      {plural === 'nodes' && (
-        <>
-          <button type="button" onClick={run(isClosed ? 'Uncordoning' : 'Cordoning', () => cordon(resource, object, !isClosed))}>
-            {isClosed ? 'Uncordon' : 'Cordon'}
+    <>
+      <div class="actions">
+        {scalable.includes(plural) && (
+          <button type="button" disabled={running > 0} onClick={askReplicas}>
+            Scale
           </button>
-          {draining === undefined ? (
-            <button type="button" onClick={run('Listing pods', askDrain)}>
-              Drain
+        )}
+        {restartable.includes(plural) && (
+          <button
+            type="button"
+            disabled={running > 0}
+            onClick={run('Restarting', () => restart(resource, object), 'Requested a restart.')}
+          >
+            Restart
+          </button>
+        )}
+        {plural === 'deployments' && (
+          <button type="button" onClick={() => navigate(objectPath(resource, object.metadata.namespace, name, 'revisions'))}>
+            Roll back
+          </button>
+        )}
+        {plural === 'nodes' && (
+          <>
+            <button
+              type="button"
+              disabled={running > 0}
+              onClick={run(isClosed ? 'Uncordoning' : 'Cordoning', () => cordon(resource, object, !isClosed))}
+            >
+              {isClosed ? 'Uncordon' : 'Cordon'}
             </button>
-          ) : (
-            <button type="button" onClick={() => draining.abort()}>
-              Stop draining
-            </button>
-          )}
-        </>
-      )}
-      {plural === 'cronjobs' && (
-        <button
-          type="button"
-          onClick={run('Starting', async () => {
-            const jobs = resourceOf('batch', 'jobs');
-            const job = await runNow(object);
-            if (jobs !== undefined) navigate(objectPath(jobs, object.metadata.namespace, job));
-          })}
-        >
-          Run now
-        </button>
-      )}
-      {resource.verbs.includes('delete') && (
-        <button type="button" class="danger" onClick={askDelete}>
-          Delete
-        </button>
-      )}
+            {draining === undefined ? (
+              <button type="button" disabled={running > 0} onClick={run('Listing pods', askDrain)}>
+                Drain
+              </button>
+            ) : (
+              <button type="button" onClick={() => draining.abort()}>
+                Stop draining
+              </button>
+            )}
+          </>
+        )}
+        {plural === 'cronjobs' && (
+          <button
+            type="button"
+            disabled={running > 0}
+            onClick={run('Starting', async () => {
+              const jobs = resourceOf('batch', 'jobs');
+              const job = await runNow(object);
+              if (jobs !== undefined) navigate(objectPath(jobs, object.metadata.namespace, job));
+            })}
+          >
+            Run now
+          </button>
+        )}
+        {resource.verbs.includes('delete') && (
+          <button type="button" class="danger" disabled={running > 0} onClick={askDelete}>
+            Delete
+          </button>
+        )}
+      </div>
       {said !== undefined && (
-        <span role="status" class={said.isError ? 'problem' : 'quiet'}>
+        <span role="status" class={`said ${said.isError ? 'problem' : 'quiet'}`}>
           {said.text}
         </span>
       )}
-    </div>
+    </>
   );
 }

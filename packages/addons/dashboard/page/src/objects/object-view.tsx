@@ -1,6 +1,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import { api, type KubeObject } from '../api/api.js';
 import { apiPath, isPods, type Resource } from '../api/resources.js';
+import { drafts } from '../shell/drafts.js';
 import { namespaceQuery } from '../shell/namespace-picker.js';
 import { currentUrl, Link, listPath, objectPath } from '../shell/routing.js';
 import { useLiveTable } from '../tables/use-live-table.js';
@@ -23,6 +24,9 @@ interface ObjectViewProps {
 /** Resources that get a Logs tab with the combined logs of their pods. */
 const withPods: readonly string[] = ['deployments', 'statefulsets', 'daemonsets', 'replicasets', 'jobs', 'services'];
 
+/** The tabs that keep their state, and the cursor, when their object is replaced. */
+const editors: readonly string[] = ['yaml', 'values'];
+
 function tabsOf({ group, plural }: Resource): readonly (readonly [id: string, label: string])[] {
   const tabs: [id: string, label: string][] = [['', 'Summary']];
   if (group === '' && plural === 'secrets') tabs.push(['values', 'Values']);
@@ -34,8 +38,9 @@ function tabsOf({ group, plural }: Resource): readonly (readonly [id: string, la
 }
 
 export function ObjectView({ resource, namespace, name }: ObjectViewProps) {
-  const { object, error, reload } = useObject({ resource, namespace, name });
+  const { object: found, error, reload } = useObject({ resource, namespace, name });
   const [tab = ''] = tabsOf(resource).find(([id]) => id === currentUrl.value.searchParams.get('tab')) ?? [];
+  const object = found ?? drafts.value.get(objectPath(resource, namespace, name, tab))?.base;
   const isTerminating = object?.metadata.deletionTimestamp !== undefined;
   return (
     <section class="object">
@@ -58,7 +63,13 @@ export function ObjectView({ resource, namespace, name }: ObjectViewProps) {
       {error !== undefined && <p class="problem">{error}</p>}
       {object === undefined && error === undefined && <p class="quiet">Loading…</p>}
       {object !== undefined && (
-        <Tab key={`${object.metadata.uid} ${tab}`} tab={tab} resource={resource} object={object} reload={reload} />
+        <Tab
+          key={editors.includes(tab) ? tab : `${object.metadata.uid} ${tab}`}
+          tab={tab}
+          resource={resource}
+          object={object}
+          reload={reload}
+        />
       )}
     </section>
   );

@@ -1,6 +1,8 @@
 import { useRef, useState } from 'preact/hooks';
 import { api, type KubeObject } from '../api/api.js';
 import { apiPath, type Resource } from '../api/resources.js';
+import { draftAt, setDraft } from '../shell/drafts.js';
+import { objectPath } from '../shell/routing.js';
 import { applyEdit } from '../yaml/apply-edit.js';
 import { objectText } from '../yaml/object-text.js';
 import { decodeSecret, encodeSecret, type SecretText } from './secret-text.js';
@@ -26,29 +28,43 @@ export function SecretTab({ resource, object: loaded, reload }: SecretTabProps) 
   const object = written?.over === loaded ? written.secret : loaded;
   const newest = useRef(loaded);
   newest.current = loaded;
-  const [drafts, setDrafts] = useState<ReadonlyMap<string, Draft>>(new Map());
+  const place = objectPath(resource, object.metadata.namespace, object.metadata.name, 'values');
+  const currentDrafts = () => draftAt<ReadonlyMap<string, Draft>>(place) ?? new Map<string, Draft>();
+  const drafts = currentDrafts();
+  const [isSaving, setSaving] = useState(false);
   const [outcome, setOutcome] = useState<{ readonly key: string; readonly text: string; readonly isError: boolean }>();
   const data = dataOf(object);
   const isImmutable = object['immutable'] === true;
 
-  const setDraft = (key: string, draft: Draft | undefined) =>
-    setDrafts((before) => new Map(draft ? [...before, [key, draft]] : [...before].filter(([other]) => other !== key)));
+  const setValue = (key: string, draft: Draft | undefined) => {
+    const content = new Map(currentDrafts());
+    if (draft === undefined) content.delete(key);
+    else content.set(key, draft);
+    setDraft(place, content.size === 0 ? undefined : { title: `Secret ${object.metadata.name}`, base: object, content });
+  };
   /** @param value in base64; undefined removes the key */
   const write = async (key: string, base: KubeObject, value: string | undefined) => {
     setOutcome(undefined);
+    setSaving(true);
     try {
       const secret = await writeKey(apiPath(resource, base.metadata.namespace, base.metadata.name), base, key, value);
       setWritten({ over: newest.current, secret });
-      setDraft(key, undefined);
-      setOutcome({ key, text: 'Saved. Pods that read it as a variable get the change when they restart.', isError: false });
+      const typed = currentDrafts().get(key);
+      const hasTypedSince = typed !== undefined && encodeSecret(typed) !== value;
+      setValue(key, hasTypedSince ? { ...typed, base: secret } : undefined);
+      const saved = hasTypedSince ? 'Saved, without what you have typed since.' : 'Saved.';
+      setOutcome({ key, text: `${saved} Pods that read it as a variable get the change when they restart.`, isError: false });
     } catch (error) {
       setOutcome({ key, text: `Not saved: ${(error as Error).message}`, isError: true });
     }
+    setSaving(false);
     reload();
   };
   const addKey = () => {
     const key = prompt('Name of the new key:')?.trim();
-    if (key && !data.has(key) && !drafts.has(key)) setDraft(key, { base: object, text: '', lineBreak: '\n' });
+    if (!key) return;
+    if (!data.has(key) && !drafts.has(key)) return setValue(key, { base: object, text: '', lineBreak: '\n' });
+    setOutcome({ key, text: `The key ${key} exists already. Change its value here, or choose another name.`, isError: true });
   };
 
   // A draft stays visible even if its key has been removed meanwhile.
@@ -64,9 +80,10 @@ export function SecretTab({ resource, object: loaded, reload }: SecretTabProps) 
             stored={data.get(key)}
             draft={drafts.get(key)}
             isImmutable={isImmutable}
+            isSaving={isSaving}
             edit={(value) => {
               setOutcome(undefined);
-              setDraft(key, value && { ...value, base: drafts.get(key)?.base ?? object });
+              setValue(key, value && { ...value, base: currentDrafts().get(key)?.base ?? object });
             }}
             save={(draft) => write(key, draft.base, encodeSecret(draft))}
             remove={() => confirm(`Remove the key ${key}?`) && void write(key, object, undefined)}
@@ -104,14 +121,15 @@ interface ValueProps {
   readonly stored: string | undefined;
   readonly draft: Draft | undefined;
   readonly isImmutable: boolean;
+  readonly isSaving: boolean;
   /** Undefined discards the draft. */
   readonly edit: (value: SecretText | undefined) => void;
   readonly save: (draft: Draft) => void;
   readonly remove: () => void;
 }
 
-function Value({ name, stored, draft, isImmutable, edit, save, remove }: ValueProps) {
-  const [isShown, setShown] = useState(stored === undefined);
+function Value({ name, stored, draft, isImmutable, isSaving, edit, save, remove }: ValueProps) {
+  const [isShown, setShown] = useState(draft !== undefined);
   const value = draft ?? decodeSecret(stored ?? '');
   return (
     <>
@@ -125,7 +143,7 @@ function Value({ name, stored, draft, isImmutable, edit, save, remove }: ValuePr
         )}
         {draft !== undefined && (
           <>
-            <button type="button" onClick={() => save(draft)}>
+            <button type="button" disabled={isSaving} onClick={() => save(draft)}>
               Save
             </button>
             <button type="button" onClick={() => edit(undefined)}>

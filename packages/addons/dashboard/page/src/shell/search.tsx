@@ -42,8 +42,10 @@ export function Search() {
 
   useEffect(() => {
     const listen = (event: KeyboardEvent) => {
-      const target = event.target as HTMLElement;
-      if (event.key !== '/' || ['INPUT', 'TEXTAREA', 'SELECT'].includes(target.tagName)) return;
+      // For a key in the editor, `event.target` is only the host of its shadow root.
+      const target = event.composedPath()[0] as HTMLElement;
+      const isTyping = target.isContentEditable || ['INPUT', 'TEXTAREA', 'SELECT'].includes(target.tagName);
+      if (event.key !== '/' || isTyping) return;
       event.preventDefault();
       input.current?.focus();
     };

@@ -59,6 +59,29 @@ test("an edit is applied without a conflict if only the object's status changed 
   });
 });
 
+/** Pastes an edited copy of version 7 into an editor that shows version 8, in which the image has changed. */
+async function paste(edit: (text: string) => string, kept: readonly KubeObject[]) {
+  const base = version('8', 'web:2', 0);
+  const written: unknown[] = [];
+  const call = async (path: string, { method, body }: RequestOptions = {}) => {
+    if (method !== 'PATCH') return path.includes('resourceVersion=7') ? { items: kept } : base;
+    if ((body as KubeObject).metadata.resourceVersion !== '8') throw new ApiError(409, 'Conflict');
+    written.push(body);
+    return base;
+  };
+  const text = edit(await objectText(version('7', 'web:1', 0)));
+  const result = await applyEdit({ path: '/pods/web', base, text, dryRun: false }, call as typeof api);
+  return { written, conflicts: 'conflicts' in result ? result.conflicts : [] };
+}
+
+test('a pasted copy of an older version undoes no later change', async () => {
+  const kept = [version('7', 'web:1', 0)];
+  const withHost = (text: string) => text.replace('spec:\n', 'spec:\n  hostname: a\n');
+  assert.deepEqual(await paste((text) => text.replace('info', 'debug'), kept), { written: [], conflicts: ['spec.containers'] });
+  assert.deepEqual(await paste(withHost, []), { written: [], conflicts: ['metadata.resourceVersion'] });
+  assert.deepEqual((await paste(withHost, kept)).written, [{ spec: { hostname: 'a' }, metadata: { resourceVersion: '8' } }]);
+});
+
 test('a field conflicts if the edit and a concurrent update set it to different values', () => {
   const cases: readonly (readonly [patch: object, base: object, latest: object, conflicts: string[]])[] = [
     [{ a: 2 }, { a: 1 }, { a: 3 }, ['a']],

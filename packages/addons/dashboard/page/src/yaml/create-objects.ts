@@ -1,5 +1,6 @@
 import type { api, KubeObject } from '../api/api.js';
 import { apiPath, type Resource } from '../api/resources.js';
+import { refusalText } from './refusal-text.js';
 
 export interface CreateRequest {
   readonly text: string;
@@ -43,7 +44,7 @@ export async function createObjects(
       const object = await call(path, { method: 'POST', body, onWarning: (warning) => warnings.push(warning) });
       results.push({ resource, object, warnings });
     } catch (error) {
-      results.push({ error: `${kind} ${metadata.name ?? '(unnamed)'}: ${(error as Error).message}` });
+      results.push({ error: `${kind} ${metadata.name ?? '(unnamed)'}: ${refusalText((error as Error).message, text)}` });
     }
   }
   return results;

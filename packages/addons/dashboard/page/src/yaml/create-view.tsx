@@ -1,14 +1,13 @@
-import { signal } from '@preact/signals';
 import { useState } from 'preact/hooks';
 import { api } from '../api/api.js';
 import { loadResources, type Resource, resourceInVersion } from '../api/resources.js';
+import { draftAt, setDraft } from '../shell/drafts.js';
 import { NamespacePicker, selectedNamespace } from '../shell/namespace-picker.js';
 import { Link, objectPath } from '../shell/routing.js';
 import { type CreateResult, createObjects } from './create-objects.js';
 import { YamlEditor } from './yaml-editor.js';
 
-/** The editor's text, kept while the user visits other views. */
-const draft = signal('');
+const place = '/create';
 
 /** Repeats discovery for an unknown kind, because its CRD may be new. */
 async function findResource(apiVersion: string, kind: string): Promise<Resource | undefined> {
@@ -18,25 +17,29 @@ async function findResource(apiVersion: string, kind: string): Promise<Resource 
 
 /** Creates objects from a YAML or JSON manifest. */
 export function CreateView() {
-  const [loaded] = useState({ text: draft.value });
+  const [loaded] = useState({ text: draftAt<string>(place) ?? '' });
+  const [text, setText] = useState(loaded.text);
   const [outcome, setOutcome] = useState<{ readonly dryRun: boolean; readonly results: readonly CreateResult[] }>();
   const [isBusy, setBusy] = useState(false);
 
   const send = (dryRun: boolean) => async () => {
     setOutcome(undefined);
     setBusy(true);
-    const creation = { text: draft.value, namespace: selectedNamespace() || 'default', dryRun };
+    const creation = { text, namespace: selectedNamespace() || 'default', dryRun };
     const results = await createObjects(creation, { call: api, findResource }).catch(({ message }: Error) => [
       { error: message },
     ]);
+    const isSaved = !dryRun && results.every((result) => 'object' in result) && draftAt(place) === text;
+    if (isSaved) setDraft(place, undefined);
     setOutcome({ dryRun, results });
     setBusy(false);
   };
-  const edit = (text: string) => {
-    draft.value = text;
+  const edit = (content: string) => {
+    setText(content);
+    setDraft(place, content.trim() === '' ? undefined : { title: 'a new object', content });
   };
 
-  const isDisabled = isBusy || draft.value.trim() === '';
+  const isDisabled = isBusy || text.trim() === '';
   return (
     <section class="yaml">
       <header class="bar">

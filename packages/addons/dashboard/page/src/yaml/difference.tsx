@@ -1,3 +1,4 @@
+import { countText } from '../api/resources.js';
 import type { DiffLine } from './diff.js';
 
 const classes = { '+': 'added', '-': 'removed', ' ': '' } as const;
@@ -9,10 +10,12 @@ interface DifferenceProps {
 
 /** A unified diff. */
 export function Difference({ lines, title = 'Diff' }: DifferenceProps) {
+  const count = (wanted: DiffLine['sign']) => lines.filter(({ sign }) => sign === wanted).length;
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: a long diff is scrolled with the keyboard
     <section class="diff" aria-label={title} tabIndex={0}>
       <b>{title}</b>
+      {lines.length > 0 && <span class="quiet">{`${countText(count('+'), 'line')} added, ${count('-')} removed`}</span>}
       {lines.length === 0 && <code class="quiet">No changes.</code>}
       {lines.map(({ sign, text }, index) => (
         // The index is the key, because lines have no ID.

@@ -18,6 +18,9 @@ export function YamlEditor({ resource, loaded, onChange }: YamlEditorProps) {
   const [editor, setEditor] = useState<Editor>();
   const [error, setError] = useState<string>();
   const [field, setField] = useState<Field>();
+  // The editor outlasts the props with which it was opened.
+  const changed = useRef(onChange);
+  changed.current = onChange;
 
   useEffect(() => {
     const schemaFor = async (document: string) => {
@@ -27,8 +30,9 @@ export function YamlEditor({ resource, loaded, onChange }: YamlEditorProps) {
     };
     const onCursor = (path: readonly string[], kind: KindSchema | undefined) =>
       setField(kind && path.length > 0 ? walk(kind.schemas, kind.root, path) : undefined);
+    const options = { text: loaded.text, schemaFor, onChange: (text: string) => changed.current(text), onCursor };
     const opened = import('./editor.js').then(({ openEditor }) =>
-      host.current === null ? undefined : openEditor(host.current, { text: loaded.text, schemaFor, onChange, onCursor }),
+      host.current === null ? undefined : openEditor(host.current, options),
     );
     opened.then(setEditor, () => setError('The editor failed to load. Reload the page.'));
     return () =>

@@ -1,10 +1,13 @@
 import { useEffect, useState } from 'preact/hooks';
 import { api, type KubeObject } from '../api/api.js';
 import { apiPath, type Resource } from '../api/resources.js';
+import { draftAt, setDraft } from '../shell/drafts.js';
+import { objectPath } from '../shell/routing.js';
 import { applyEdit } from './apply-edit.js';
 import { type DiffLine, diffLines } from './diff.js';
 import { Difference } from './difference.js';
 import { comparableText, objectText } from './object-text.js';
+import { refusalText } from './refusal-text.js';
 import { YamlEditor } from './yaml-editor.js';
 
 interface YamlTabProps {
@@ -13,21 +16,30 @@ interface YamlTabProps {
   readonly reload: () => void;
 }
 
-interface Draft {
+/** A version of the object, and the text into which the user has turned it. */
+interface Edit {
   readonly base: KubeObject;
-  readonly loaded: { readonly text: string };
+  readonly baseText: string;
   readonly text: string;
 }
 
-interface Conflict {
-  readonly paths: readonly string[];
-  readonly latest: KubeObject;
-  readonly theirs: readonly DiffLine[];
-}
+/** The result of sending `text`. */
+type Outcome = { readonly text: string } & (
+  | { readonly is: 'pending' | 'applied' }
+  | { readonly is: 'previewed'; readonly lines: readonly DiffLine[] }
+  | { readonly is: 'refused'; readonly message: string }
+  | {
+      readonly is: 'conflict';
+      readonly paths: readonly string[];
+      readonly latest: KubeObject;
+      readonly theirs: readonly DiffLine[] | undefined;
+      readonly ours: readonly DiffLine[];
+    }
+);
 
-async function draftOf(base: KubeObject): Promise<Draft> {
+async function uneditedOf(base: KubeObject): Promise<Edit> {
   const text = await objectText(base);
-  return { base, loaded: { text }, text };
+  return { base, baseText: text, text };
 }
 
 async function diffOf(before: KubeObject, after: KubeObject): Promise<readonly DiffLine[]> {
@@ -37,92 +49,117 @@ async function diffOf(before: KubeObject, after: KubeObject): Promise<readonly D
 
 /** Edits an object as YAML. A change is dry-run by the API server and shown as a diff before it can be applied. */
 export function YamlTab({ resource, object, reload }: YamlTabProps) {
-  const [draft, setDraft] = useState<Draft>();
-  const [preview, setPreview] = useState<readonly DiffLine[]>();
-  const [conflict, setConflict] = useState<Conflict>();
+  const { namespace, name, resourceVersion } = object.metadata;
+  const place = objectPath(resource, namespace, name, 'yaml');
+  const draft = draftAt<Edit>(place);
+  // What was last put into the editor.
+  const [loaded, setLoaded] = useState(draft);
+  const [outcome, setOutcome] = useState<Outcome>();
   const [unapplied, setUnapplied] = useState<readonly DiffLine[]>();
-  const [error, setError] = useState<string>();
 
   // Load each new version of the object into the editor, unless the user has changed the text.
   useEffect(() => {
-    void draftOf(object).then((next) => setDraft((now) => (now === undefined || now.text === now.loaded.text ? next : now)));
-  }, [object.metadata.resourceVersion]);
-  if (draft === undefined) return <p class="quiet">Loading…</p>;
-  const { base, loaded, text } = draft;
+    void uneditedOf(object).then((next) => draftAt(place) === undefined && setLoaded(next));
+  }, [resourceVersion]);
+  if (loaded === undefined) return <p class="quiet">Loading…</p>;
 
-  const clear = () => {
-    setPreview(undefined);
-    setConflict(undefined);
-    setError(undefined);
+  const edit = (text: string) => {
+    const { base, baseText } = draftAt<Edit>(place) ?? loaded;
+    setDraft(
+      place,
+      text === baseText ? undefined : { title: `${resource.kind} ${name}`, base, content: { base, baseText, text } },
+    );
   };
-  const restart = async (from: KubeObject, kept?: readonly DiffLine[]) => {
-    clear();
+  const replaceText = (next: Edit, kept?: readonly DiffLine[]) => {
+    setDraft(place, undefined);
+    setLoaded(next);
     setUnapplied(kept);
-    setDraft(await draftOf(from));
+    setOutcome(undefined);
     reload();
   };
-  const send = (dryRun: boolean) => async () => {
-    clear();
-    try {
-      const path = apiPath(resource, base.metadata.namespace, base.metadata.name);
-      const result = await applyEdit({ path, base, text, dryRun }, api);
-      if ('conflicts' in result)
-        setConflict({ paths: result.conflicts, latest: result.latest, theirs: await diffOf(base, result.latest) });
-      else if (dryRun) setPreview(await diffOf(result.before, result.after));
-      else await restart(result.after);
-    } catch (failure) {
-      setError((failure as Error).message);
+  const outcomeOf = async ({ base, text }: Edit, dryRun: boolean): Promise<Outcome> => {
+    const result = await applyEdit({ path: apiPath(resource, namespace, name), base, text, dryRun }, api);
+    if ('conflicts' in result) {
+      const { conflicts: paths, origin, latest } = result;
+      const ours = diffLines(await objectText(origin ?? latest), text);
+      return { is: 'conflict', text, paths, latest, ours, theirs: origin && (await diffOf(origin, latest)) };
     }
+    if (dryRun) return { is: 'previewed', text, lines: await diffOf(result.before, result.after) };
+
+    const next = await uneditedOf(result.after);
+    const hasTypedSince = (draftAt<Edit>(place)?.text ?? text) !== text;
+    if (!hasTypedSince) replaceText(next);
+    return { is: 'applied', text };
   };
-  const edit = (next: string) => {
-    setDraft((now) => now && { ...now, text: next });
-    setPreview(undefined);
+  const send = (dryRun: boolean) => async () => {
+    if (draft === undefined) return;
+    const { text } = draft;
+    setOutcome({ is: 'pending', text });
+    const refusal = ({ message }: Error): Outcome => ({ is: 'refused', text, message: refusalText(message, text) });
+    setOutcome(await outcomeOf(draft, dryRun).catch(refusal));
   };
 
-  /** Why Apply is disabled. */
-  const hint = () => {
-    if (text === loaded.text) return 'Nothing to apply: the text is unchanged.';
-    if (conflict !== undefined) return 'To apply, load the latest version and repeat your edit.';
-    return error === undefined ? 'To apply, select Dry run first.' : 'To apply, fix the error below and select Dry run again.';
-  };
-
+  const isPreviewed = outcome?.is === 'previewed' && outcome.text === draft?.text;
+  const isIdle = draft === undefined || outcome?.is === 'pending';
   return (
     <section class="yaml">
       <div class="bar">
-        <button type="button" disabled={text === loaded.text} onClick={send(true)}>
+        <button type="button" disabled={isIdle} onClick={send(true)}>
           Dry run
         </button>
-        <button type="button" disabled={preview === undefined} aria-describedby="apply-hint" onClick={send(false)}>
+        <button type="button" disabled={!isPreviewed} aria-describedby="apply-hint" onClick={send(false)}>
           Apply
         </button>
-        <button type="button" disabled={text === loaded.text} onClick={() => restart(object)}>
+        <button type="button" disabled={isIdle} onClick={async () => replaceText(await uneditedOf(object))}>
           Discard
         </button>
-        <span id="apply-hint" class="quiet">
-          {preview === undefined && hint()}
+        <span id="apply-hint" role="status" class={outcome?.is === 'applied' && draft === undefined ? 'fine' : 'quiet'}>
+          {!isPreviewed && hintOf(outcome, draft !== undefined)}
         </span>
       </div>
-      {error !== undefined && (
+      {outcome?.is === 'refused' && (
         <p class="problem" role="alert">
-          {error}
+          {outcome.message}
         </p>
       )}
-      {conflict !== undefined && (
+      {outcome?.is === 'conflict' && (
         <>
           <div class="bar">
             <span class="problem" role="alert">
-              {`Conflict: ${conflict.paths.join(', ')} changed in the cluster while you were editing. Nothing was applied.`}
+              {`Conflict: ${conflictText(outcome.paths)}. Nothing was applied.`}
             </span>
-            <button type="button" onClick={() => restart(conflict.latest, diffLines(loaded.text, text))}>
+            <button
+              type="button"
+              onClick={async () => {
+                const typedSince = diffLines(outcome.text, draft?.text ?? outcome.text);
+                replaceText(await uneditedOf(outcome.latest), [...outcome.ours, ...typedSince]);
+              }}
+            >
               Load latest version
             </button>
           </div>
-          <Difference lines={conflict.theirs} title="Changed in the cluster" />
+          {outcome.theirs !== undefined && <Difference lines={outcome.theirs} title="Changed in the cluster" />}
         </>
       )}
       {unapplied !== undefined && <Difference lines={unapplied} title="Your unapplied edit" />}
-      {preview !== undefined && <Difference lines={preview} title="Dry run result" />}
+      {isPreviewed && <Difference lines={outcome.lines} title="Dry run result" />}
       <YamlEditor resource={resource} loaded={loaded} onChange={edit} />
     </section>
   );
+}
+
+function conflictText(paths: readonly string[]): string {
+  if (paths.includes('metadata.uid')) return 'the object was deleted and created again while you were editing';
+  if (paths.includes('metadata.resourceVersion')) return 'the text has the resourceVersion of an older copy of the object';
+  return `${paths.join(', ')} changed in the cluster while you were editing`;
+}
+
+/** Why Apply is disabled. */
+function hintOf(outcome: Outcome | undefined, isEdited: boolean): string {
+  if (outcome?.is === 'pending') return 'Waiting for the API server…';
+  if (outcome?.is === 'applied') return isEdited ? 'Applied, without what you have typed since.' : 'Applied.';
+  if (!isEdited) return 'Nothing to apply: the text is unchanged.';
+  if (outcome?.is === 'conflict') return 'To apply, load the latest version and repeat your edit.';
+  if (outcome?.is === 'refused') return 'To apply, fix the error below and select Dry run again.';
+  return 'To apply, select Dry run first.';
 }
