@@ -8,12 +8,17 @@ export interface Permission {
   readonly denial: string;
 }
 
-/** @throws StatusError Forbidden, or Unauthorized for an unknown token */
-export async function requirePermission({ spec, denial }: Permission, client: ApiClient): Promise<void> {
+/** @throws StatusError Unauthorized for an unknown token */
+export async function isAllowed(spec: Permission['spec'], client: ApiClient): Promise<boolean> {
   const review = await client.request<{ readonly status: { readonly allowed: boolean } }>({
     method: 'POST',
     path: '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews',
     body: { apiVersion: 'authorization.k8s.io/v1', kind: 'SelfSubjectAccessReview', spec },
   });
-  if (!review.status.allowed) throw statusErrors.forbidden(undefined, '', denial);
+  return review.status.allowed;
+}
+
+/** @throws StatusError Forbidden, or Unauthorized for an unknown token */
+export async function requirePermission({ spec, denial }: Permission, client: ApiClient): Promise<void> {
+  if (!(await isAllowed(spec, client))) throw statusErrors.forbidden(undefined, '', denial);
 }

@@ -1,5 +1,7 @@
 /** The number of users whose API clients are cached. */
 export const apiClientsMax = 100;
+/** How many namespaces are checked at a time for a user's access. */
+export const accessReviewsAtOnce = 20;
 /** After this long, a store member is shown as unreachable. */
 export const memberTimeoutMs = 800;
 /** The limit for JSON request bodies. The largest is a sign-in code or token of a few kilobytes. */

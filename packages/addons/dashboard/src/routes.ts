@@ -7,15 +7,17 @@ import type { ApiClients } from './api-clients.js';
 import { capacity } from './capacity.js';
 import { type ExplainPath, explain } from './explain.js';
 import { type FindingsPath, findings } from './findings.js';
+import { historyRoutes, namespaceSchema } from './history-routes.js';
 import { callSupervisor } from './lab.js';
 import { bodyBytesMax } from './limits.js';
 import { findPodPort, type PortTarget, portTargetSchema } from './pod-pages/find-pod-port.js';
 import type { PodPages } from './pod-pages/pod-pages.js';
 import { raftMembers } from './raft.js';
 import { redeemSignInCode } from './sign-in.js';
+import { namespacesOf } from './user-scope.js';
 
 export interface RouteDeps {
-  /** The dashboard's own client, used only to redeem sign-in links. */
+  /** The dashboard's own client, which redeems sign-in links, dates revisions and lists namespaces. */
   readonly client: ApiClient;
   /** The clients of signed-in users. */
   readonly clients: ApiClients;
@@ -60,7 +62,10 @@ function tokenOf(request: FastifyRequest): string {
   return token;
 }
 
-function userRoutes(app: FastifyInstance, { clients, podPages, clusterName, storeUrls, supervisorSocket }: RouteDeps): void {
+function userRoutes(
+  app: FastifyInstance,
+  { client, clients, podPages, clusterName, storeUrls, supervisorSocket }: RouteDeps,
+): void {
   app.decorateRequest('user');
   app.addHook('onRequest', async (request) => request.setDecorator('user', clients.of(tokenOf(request))));
   const user = (request: FastifyRequest) => request.getDecorator<ApiClient>('user');
@@ -78,11 +83,17 @@ function userRoutes(app: FastifyInstance, { clients, podPages, clusterName, stor
     return { name: clusterName };
   });
   app.get('/capacity', (request) => capacity(user(request)));
+  app.get('/scope', async (request) => ({ namespaces: await namespacesOf(user(request), client) }));
+  historyRoutes(app, client, user);
   app.get('/raft/members', (request) => raftMembers(storeUrls, user(request)));
 
   const openPorts = new Set<string>();
   app.get<{ Params: ExplainPath }>('/why/:plural/:namespace/:name', (request) => explain(request.params, user(request)));
-  app.get('/findings', (request) => diagnoseCluster(user(request), { openPorts }));
+  app.get<{ Querystring: { namespace?: string } }>(
+    '/findings',
+    { schema: { querystring: { type: 'object', properties: { namespace: namespaceSchema } } } },
+    (request) => diagnoseCluster(user(request), { openPorts, namespace: request.query.namespace }),
+  );
   app.get<{ Params: FindingsPath; Querystring: { placement?: string } }>(
     '/findings/:group(^[a-z0-9][a-z0-9.-]*$)/:version(^[a-z0-9]+$)/:plural(^[a-z0-9-]+$)/:namespace(^[a-z0-9-]+$)/:name(^.+$)',
     (request) => findings(request.params, user(request), openPorts, request.query.placement !== undefined),

@@ -8,14 +8,15 @@ import type { KubeObject } from './api/api.js';
 import { apiPath, resources, resourcesOf, titleOf } from './api/resources.js';
 import { placePods } from './cluster/map-model.js';
 import { changes } from './cluster/raft-changes.js';
-import { compare, revisionBefore } from './history/history.js';
+import { withHiddenValues } from './history/hidden-values.js';
 import { containerSettings } from './objects/content-summary.js';
 import { journeyOf } from './objects/journey.js';
 import { portsOf, whyNoPodPages } from './objects/pod-ports.js';
 import { podDependencies, podSelectorOf } from './objects/relations.js';
 import { usageCells } from './tables/pod-usage-columns.js';
 import { problemOf } from './tables/problems.js';
-import { type Column, matching, type Row, sorted } from './tables/table-rows.js';
+import { matching, parseFilter } from './tables/row-filter.js';
+import { type Column, type Row, sorted } from './tables/table-rows.js';
 import { axisTop, linePath } from './usage/usage-chart.js';
 import { diffLines } from './yaml/diff.js';
 import { mergePatch } from './yaml/merge-patch.js';
@@ -54,8 +55,8 @@ test('filters rows by words and labels, and sorts them in natural order', () => 
     row('db-1', ['db-1', 'Running'], { namespace: 'data' }),
   ];
   const names = (found: readonly Row[]) => found.map(({ object }) => object.metadata.name);
-  assert.deepEqual(names(matching(rows, 'app=web running')), ['web-10']);
-  assert.deepEqual(names(matching(rows, ' SHOP ')), ['web-10', 'web-9']);
+  assert.deepEqual(names(matching(rows, parseFilter('app=web running'))), ['web-10']);
+  assert.deepEqual(names(matching(rows, parseFilter(' SHOP '))), ['web-10', 'web-9']);
   assert.deepEqual(names(sorted(rows, [0], false)), ['db-1', 'web-9', 'web-10']);
   assert.deepEqual(names(sorted(rows, [-1, 0], true)), ['web-10', 'web-9', 'db-1']);
 });
@@ -309,32 +310,15 @@ test('a merge patch contains only the changed fields', () => {
   assert.deepEqual(mergePatch({ id, ids: [id] }, { id, ids: [next] }), { ids: [next] });
 });
 
-test('finds the revision for a time by binary search', async () => {
-  const asked: number[] = [];
-  // One revision per second; the first 100 are compacted.
-  const timeOf = async (revision: number) => {
-    asked.push(revision);
-    return revision <= 100 ? 'forgotten' : revision * 1_000;
-  };
-  assert.deepEqual(await revisionBefore(700_500, 1_000, timeOf), { revision: 700, atMs: 700_000 });
-  assert.ok(asked.length <= 10, `${asked.length} questions`);
-  assert.deepEqual(await revisionBefore(5_000, 1_000, timeOf), { revision: 101, atMs: 101_000 }, 'the oldest that is remembered');
-});
-
-test('a comparison reports created, deleted and changed objects, and ignores status changes', () => {
-  const resource = { group: '', version: 'v1', kind: 'Pod', plural: 'pods', namespaced: true, verbs: [], shortNames: [] };
-  const pod = (uid: string, image: string, phase: string): KubeObject => ({
-    apiVersion: 'v1',
-    kind: 'Pod',
-    metadata: { name: uid, uid, resourceVersion: phase },
-    spec: { image },
-    status: { phase },
-  });
-  const before = [pod('same', 'a', 'Pending'), pod('other', 'a', 'Running'), pod('old', 'a', 'Running')];
-  const after = [pod('same', 'a', 'Running'), pod('other', 'b', 'Running'), pod('fresh', 'a', 'Running')];
+test("a Secret's diff shows which keys changed, and none of their values", () => {
+  const secret = (data: object): KubeObject => ({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 's', uid: 's' }, data });
+  const hidden = withHiddenValues([secret({ same: 'a', other: 'b' }), secret({ same: 'a', other: 'c', added: 'd' })]);
   assert.deepEqual(
-    compare(resource, before, after).map(({ kind, before: old, after: now }) => `${kind} ${(now ?? old)?.metadata.name}`),
-    ['gone old', 'changed other', 'new fresh'],
+    hidden.map((one) => one?.['data']),
+    [
+      { same: '(hidden)', other: '(hidden)' },
+      { same: '(hidden)', other: '(hidden, changed)', added: '(hidden)' },
+    ],
   );
 });
 

@@ -1,8 +1,8 @@
 import { useEffect, useState } from 'preact/hooks';
-import { ageText } from '../age.js';
 import { api, type KubeObject } from '../api/api.js';
 import { countText, type Resource, resourceOf, resourceOfKind, titleOf } from '../api/resources.js';
 import { timeOf } from '../objects/journey.js';
+import { Age } from '../shell/age-text.js';
 import { Link, listPath, objectPath } from '../shell/routing.js';
 import { useLiveTable } from '../tables/use-live-table.js';
 import { NodeUsage } from '../usage/usage.js';
@@ -87,7 +87,9 @@ export function EventList({ events }: { readonly events: readonly KubeObject[] }
         const resource = resourceOfKind(apiVersion, kind);
         return (
           <li key={event.metadata.uid} class={event['type'] === 'Warning' ? 'wrong' : ''}>
-            <time>{ageText((Date.now() - timeOf(event)) / 1_000)}</time>
+            <time>
+              <Age sinceMs={timeOf(event)} />
+            </time>
             <b>{event['reason']}</b>
             <span>
               {resource === undefined ? (

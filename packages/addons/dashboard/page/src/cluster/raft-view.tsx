@@ -20,7 +20,12 @@ export function RaftView() {
     const poll = async () => {
       try {
         const now = document.visibilityState === 'visible' ? await fetchFromServer<readonly Member[]>('/raft/members') : before;
-        const time = new Date().toISOString().slice(11, 21);
+        const time = new Date().toLocaleTimeString([], {
+          hour: 'numeric',
+          minute: '2-digit',
+          second: '2-digit',
+          fractionalSecondDigits: 1,
+        });
         const news = changes(before, now).map((text) => `${time} ${text}`);
         before = now;
         setMembers(now);

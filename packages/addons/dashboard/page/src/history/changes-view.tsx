@@ -1,65 +1,60 @@
 import { useEffect, useState } from 'preact/hooks';
-import { ageText } from '../age.js';
-import { resourceOf } from '../api/resources.js';
+import { fetchFromServer, type KubeObject } from '../api/api.js';
+import { countText, type Resource, titleOf } from '../api/resources.js';
+import { NamespacePicker, selectedNamespace } from '../shell/namespace-picker.js';
 import { Link, objectPath } from '../shell/routing.js';
 import { type DiffLine, diffLines } from '../yaml/diff.js';
 import { Difference } from '../yaml/difference.js';
 import { comparableText } from '../yaml/object-text.js';
-import { type Change, compare, listAt, newestRevision, revisionBefore } from './history.js';
+import { isSecrets, withHiddenValues } from './hidden-values.js';
+import type { Moment } from './history.js';
 
 const minuteMs = 60_000;
 /** How far back a comparison can go. A cluster created by `flotilla up` retains old revisions for this long. */
 const minutesMax = 60;
-/** The resources that the Changes view checks for changes: mainly those that users edit. */
-const compared: readonly (readonly [group: string, plural: string])[] = [
-  ...([
-    ['apps', 'deployments'],
-    ['apps', 'statefulsets'],
-    ['apps', 'daemonsets'],
-    ['batch', 'cronjobs'],
-    ['', 'services'],
-  ] as const),
-  ...([
-    ['networking.k8s.io', 'ingresses'],
-    ['networking.k8s.io', 'networkpolicies'],
-    ['', 'configmaps'],
-    ['', 'nodes'],
-  ] as const),
-  ...([
-    ['', 'persistentvolumeclaims'],
-    ['rbac.authorization.k8s.io', 'rolebindings'],
-    ['', 'pods'],
-  ] as const),
-];
 
-interface Found {
-  readonly changes: readonly Change[];
-  readonly atMs: number;
+interface Change {
+  readonly kind: 'new' | 'changed' | 'changed back' | 'gone' | 'came and went';
+  readonly before?: KubeObject;
+  readonly after?: KubeObject;
 }
 
-/** Compares the cluster at an earlier time with now, to show what changed before a failure. */
+/** The response of `/history/changes`. */
+interface Found {
+  readonly since: Moment;
+  readonly kinds: readonly {
+    readonly resource: Resource;
+    readonly changes: readonly Change[];
+    readonly gap?: 'forbidden' | 'ends' | { readonly message: string };
+  }[];
+  /** The API groups that did not respond. */
+  readonly unavailable: readonly string[];
+}
+
+/** Lists what was written since an earlier time, to show what changed before a failure. */
 export function ChangesView() {
   const [minutes, setMinutes] = useState(10);
   const [found, setFound] = useState<Found>();
   const [error, setError] = useState<string>();
+  const namespace = selectedNamespace();
 
   useEffect(() => {
     setFound(undefined);
     setError(undefined);
-    let isWanted = true;
-    changesSince(Date.now() - minutes * minuteMs).then(
-      (changes) => isWanted && setFound(changes),
-      (failure: Error) => isWanted && setError(failure.message),
+    const stop = new AbortController();
+    const query = new URLSearchParams({ at: String(Date.now() - minutes * minuteMs), ...(namespace !== '' && { namespace }) });
+    fetchFromServer<Found>(`/history/changes?${query}`, { signal: stop.signal }).then(
+      setFound,
+      (failure: Error) => stop.signal.aborted || setError(failure.message),
     );
-    return () => {
-      isWanted = false;
-    };
-  }, [minutes]);
+    return () => stop.abort();
+  }, [minutes, namespace]);
 
   return (
     <section class="changes">
       <header class="bar">
         <h1>Changes</h1>
+        <NamespacePicker />
         <label>
           in the last <b>{minutes}</b> {minutes === 1 ? 'minute' : 'minutes'}{' '}
           <input
@@ -74,50 +69,81 @@ export function ChangesView() {
       </header>
       {error !== undefined && <p class="problem">{error}</p>}
       {found === undefined && error === undefined && <p class="quiet">Loading…</p>}
-      {found !== undefined && (
-        <>
-          <p class="quiet" role="status">
-            {found.atMs === 0
-              ? 'Compared with the cluster at its creation.'
-              : `Compared with the cluster as it was ${ageText((Date.now() - found.atMs) / 1_000)} ago.`}
-          </p>
-          {found.changes.length === 0 && <p>No changes, apart from status updates.</p>}
-          {found.changes.map((change) => (
-            <ChangeLine key={`${change.kind} ${(change.after ?? change.before)?.metadata.uid}`} change={change} />
-          ))}
-        </>
-      )}
+      {found !== undefined && <Changes found={found} />}
     </section>
   );
 }
 
-async function changesSince(momentMs: number): Promise<Found> {
-  const newest = await newestRevision();
-  const { revision, atMs } = await revisionBefore(momentMs, newest);
-  const resources = compared.flatMap(([group, plural]) => resourceOf(group, plural) ?? []);
-  const changes = await Promise.all(
-    resources.map(async (resource) => {
-      const [before, after] = await Promise.all([listAt(resource, revision), listAt(resource, newest)]);
-      return compare(resource, before, after);
-    }),
+function Changes({ found: { since, kinds, unavailable } }: { readonly found: Found }) {
+  const newestFirst = kinds
+    .flatMap(({ resource, changes }) =>
+      changes.flatMap((change) => {
+        const object = change.after ?? change.before;
+        return object === undefined ? [] : [{ resource, change, object }];
+      }),
+    )
+    .sort((a, b) => Number(b.object.metadata.resourceVersion) - Number(a.object.metadata.resourceVersion));
+  const linesOf = (isOwned: boolean) =>
+    newestFirst
+      .filter(({ object }) => (object.metadata.ownerReferences !== undefined) === isOwned)
+      .map((line) => <ChangeLine key={line.object.metadata.uid} {...line} />);
+  const owned = linesOf(true);
+
+  const titlesWith = (wanted: string) => kinds.filter(({ gap }) => gap === wanted).map(({ resource }) => titleOf(resource));
+  const [forbidden, ends] = [titlesWith('forbidden'), titlesWith('ends')];
+  const failures = [
+    ...unavailable.map((group) => `The API ${group} is unavailable, and was not compared.`),
+    ...kinds.flatMap(({ resource, gap }) =>
+      typeof gap === 'object' ? `${titleOf(resource)} were not compared: ${gap.message}` : [],
+    ),
+  ];
+  const isComplete = failures.length + forbidden.length + ends.length === 0;
+
+  return (
+    <>
+      <p class="quiet" role="status">
+        {`Since ${new Date(since.atMs).toLocaleTimeString()}${since.isOldest ? ', the oldest time that the cluster keeps' : ''}. `}
+        The newest come first. Status updates, Events and Leases are left out.
+      </p>
+      {failures.map((failure) => (
+        <p key={failure} class="problem">
+          {failure}
+        </p>
+      ))}
+      {ends.length > 0 && <p class="notice">{`Of ${ends.join(', ')}, only the first and the last state were compared.`}</p>}
+      {forbidden.length > 0 && (
+        <details class="quiet">
+          <summary>{`${countText(forbidden.length, 'kind')} that you may not read`}</summary>
+          {forbidden.join(', ')}
+        </details>
+      )}
+      {newestFirst.length === 0 && <p>{isComplete ? 'No changes.' : 'No changes in what was compared.'}</p>}
+      {linesOf(false)}
+      {owned.length > 0 && <h2>Objects that belong to others, such as a workload’s pods</h2>}
+      {owned}
+    </>
   );
-  return { changes: changes.flat(), atMs };
 }
 
-function ChangeLine({ change: { resource, kind, before, after } }: { readonly change: Change }) {
+interface ChangeLineProps {
+  readonly resource: Resource;
+  readonly change: Change;
+  readonly object: KubeObject;
+}
+
+function ChangeLine({ resource, change: { kind, before, after }, object }: ChangeLineProps) {
   const [lines, setLines] = useState<readonly DiffLine[]>();
-  const object = after ?? before;
-  if (object === undefined) return null;
   const { name, namespace } = object.metadata;
   const title = namespace === undefined ? name : `${namespace}/${name}`;
   const open = async () => {
+    const versions = isSecrets(resource) ? withHiddenValues([before, after]) : [before, after];
     const [old, now] = await Promise.all(
-      [before, after].map((one) => (one === undefined ? '' : comparableText({ ...one, status: undefined }))),
+      versions.map((one) => (one === undefined ? '' : comparableText({ ...one, status: undefined }))),
     );
     setLines(diffLines(old ?? '', now ?? ''));
   };
   return (
-    <details class={kind} onToggle={(event) => event.currentTarget.open && void open()}>
+    <details class={after === undefined ? 'gone' : kind} onToggle={(event) => event.currentTarget.open && void open()}>
       <summary>
         <b>{kind}</b> <span class="kind">{resource.kind}</span> {title}
       </summary>
@@ -126,7 +152,9 @@ function ChangeLine({ change: { resource, kind, before, after } }: { readonly ch
           <Link to={objectPath(resource, namespace, name)}>{`Open ${resource.kind} ${name}`}</Link>
         </p>
       )}
-      {lines !== undefined && <Difference lines={lines} />}
+      {lines !== undefined && (
+        <Difference lines={lines} title={kind === 'changed back' ? 'The change that was undone' : 'Diff'} />
+      )}
     </details>
   );
 }

@@ -1,5 +1,8 @@
+import { useState } from 'preact/hooks';
 import { ageText } from '../age.js';
 import { currentUrl, setQuery } from '../shell/routing.js';
+import { useNowMs } from '../use-now.js';
+import type { Moment } from './history.js';
 
 /** How far back the user can go. A cluster created by `flotilla up` retains old revisions for this long. */
 const secondsMax = 3_600;
@@ -19,9 +22,15 @@ export function withSelectedTime(path: string): string {
   return at === undefined ? path : `${path}${path.includes('?') ? '&' : '?'}at=${at}`;
 }
 
-/** Switches between the live state and an earlier time. */
-export function TimePicker() {
-  const at = selectedTime();
+/**
+ * Switches between the live state and an earlier time.
+ * @param moment what the view has found for the selected time
+ */
+export function TimePicker({ moment }: { readonly moment?: Moment | undefined }) {
+  const nowMs = useNowMs();
+  const at = moment?.isOldest ? moment.atMs : selectedTime();
+  // The passing time must not move the slider while it is dragged.
+  const [dragged, setDragged] = useState<number>();
   const show = (atMs: number) => setQuery({ at: String(atMs) });
   if (at === undefined) {
     return (
@@ -31,7 +40,8 @@ export function TimePicker() {
     );
   }
 
-  const ago = Math.round((Date.now() - at) / 1_000);
+  const ago = Math.round((nowMs - at) / 1_000);
+  const position = dragged ?? -ago;
   return (
     <span class="moment">
       <input
@@ -39,17 +49,23 @@ export function TimePicker() {
         min={-secondsMax}
         max={0}
         step={stepSeconds}
-        value={-ago}
+        value={position}
         aria-label="Point in time"
         aria-valuetext={`${ageText(ago)} ago`}
-        onChange={(event) => show(Date.now() + Number(event.currentTarget.value) * 1_000)}
+        onInput={(event) => setDragged(Number(event.currentTarget.value))}
+        onChange={(event) => {
+          setDragged(undefined);
+          show(Date.now() + Number(event.currentTarget.value) * 1_000);
+        }}
       />
-      <b role="status">
-        As of {new Date(at).toLocaleTimeString()}, {ageText(ago)} ago
-      </b>
+      <b role="status">{`As of ${new Date(at).toLocaleTimeString()}`}</b>
+      <span>{`${ageText(ago)} ago`}</span>
       <button type="button" onClick={() => setQuery({ at: '' })}>
         Now
       </button>
+      {moment?.isOldest && (
+        <span class="notice">This is the oldest time that the cluster keeps; you asked for an earlier one.</span>
+      )}
     </span>
   );
 }

@@ -4,7 +4,8 @@ import { Link, listPath } from '../shell/routing.js';
 import { type DiffLine, diffLines } from '../yaml/diff.js';
 import { Difference } from '../yaml/difference.js';
 import { comparableText } from '../yaml/object-text.js';
-import { newestRevision, objectAt, revisionBefore } from './history.js';
+import { isSecrets, withHiddenValues } from './hidden-values.js';
+import { type Moment, momentAt, objectAt } from './history.js';
 import { TimePicker } from './moment.js';
 
 interface PastObjectProps {
@@ -15,6 +16,7 @@ interface PastObjectProps {
 }
 
 interface Found {
+  readonly moment: Moment;
   /** Undefined if the object did not exist then. */
   readonly text: string | undefined;
   readonly sinceThen: readonly DiffLine[];
@@ -22,21 +24,21 @@ interface Found {
 
 /** An object at an earlier time, and its diff to now. */
 export function PastObject({ resource, namespace, name, atMs }: PastObjectProps) {
-  const [found, setFound] = useState<Found>();
-  const [error, setError] = useState<string>();
+  const [result, setResult] = useState<{ readonly atMs: number; readonly found?: Found; readonly error?: string }>();
+  const [hidesValues, setHidesValues] = useState(isSecrets(resource));
 
   useEffect(() => {
     let isWanted = true;
-    setError(undefined);
-    objectThen(resource, namespace, name, atMs).then(
-      (then) => isWanted && setFound(then),
-      (failure: Error) => isWanted && setError(failure.message),
+    objectThen({ resource, namespace, name, atMs }, hidesValues).then(
+      (found) => isWanted && setResult({ atMs, found }),
+      ({ message }: Error) => isWanted && setResult({ atMs, error: message }),
     );
     return () => {
       isWanted = false;
     };
-  }, [resource, namespace, name, atMs]);
+  }, [resource, namespace, name, atMs, hidesValues]);
 
+  const { found, error } = result?.atMs === atMs ? result : {};
   return (
     <section class="object">
       <header class="bar">
@@ -44,11 +46,18 @@ export function PastObject({ resource, namespace, name, atMs }: PastObjectProps)
           <Link to={listPath(resource, `?at=${atMs}`)}>{resource.kind}</Link> {name}
         </h1>
         {namespace !== undefined && <span>{namespace}</span>}
-        <TimePicker />
+        <TimePicker moment={found?.moment} />
+        {isSecrets(resource) && (
+          <button type="button" onClick={() => setHidesValues(!hidesValues)}>
+            {hidesValues ? 'Show values' : 'Hide values'}
+          </button>
+        )}
       </header>
       {error !== undefined && <p class="problem">{error}</p>}
       {found === undefined && error === undefined && <p class="quiet">Loading…</p>}
-      {found !== undefined && found.text === undefined && <p>It did not exist at that time.</p>}
+      {found !== undefined && found.text === undefined && (
+        <p>{`It did not exist at ${new Date(found.moment.isOldest ? found.moment.atMs : atMs).toLocaleTimeString()}.`}</p>
+      )}
       {found?.text !== undefined && (
         <>
           <section class="past" aria-label="Earlier version">
@@ -62,11 +71,11 @@ export function PastObject({ resource, namespace, name, atMs }: PastObjectProps)
   );
 }
 
-async function objectThen(resource: Resource, namespace: string | undefined, name: string, atMs: number): Promise<Found> {
-  const newest = await newestRevision();
-  const { revision } = await revisionBefore(atMs, newest);
-  const [then, now] = await Promise.all([revision, newest].map((one) => objectAt(resource, namespace, name, one)));
-  if (then === undefined) return { text: undefined, sinceThen: [] };
+async function objectThen({ resource, namespace, name, atMs }: PastObjectProps, hidesValues: boolean): Promise<Found> {
+  const moment = await momentAt(atMs);
+  const versions = await Promise.all([objectAt(resource, namespace, name, moment.revision), objectAt(resource, namespace, name)]);
+  const [then, now] = hidesValues ? withHiddenValues(versions) : versions;
+  if (then === undefined) return { moment, text: undefined, sinceThen: [] };
   const [text, textNow] = await Promise.all([comparableText(then), now === undefined ? '' : comparableText(now)]);
-  return { text, sinceThen: diffLines(text, textNow) };
+  return { moment, text, sinceThen: diffLines(text, textNow) };
 }

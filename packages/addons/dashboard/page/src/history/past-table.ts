@@ -4,25 +4,29 @@ import { isPods, type Resource } from '../api/resources.js';
 import { withCrashStatus } from '../tables/crash-status.js';
 import { readTable } from '../tables/table-pages.js';
 import type { Column, Row, ShownTable } from '../tables/table-rows.js';
-import { exactRevisionQuery, newestRevision, revisionBefore } from './history.js';
+import { exactRevisionQuery, type Moment, momentAt } from './history.js';
 
 /** The server-side Table of one kind at an earlier time. */
 export class PastTable implements ShownTable {
   readonly version = signal(0);
   readonly error = signal<string | undefined>(undefined);
   readonly loaded = signal(false);
+  readonly moment = signal<Moment | undefined>(undefined);
   columns: readonly Column[] = [];
   readonly rows = new Map<string, Row>();
 
-  async load(resource: Resource, namespace: string, atMs: number, stop: AbortSignal): Promise<void> {
+  async load(resource: Resource, namespace: string, askedMs: number, stop: AbortSignal): Promise<void> {
     try {
-      const { revision } = await revisionBefore(atMs, await newestRevision());
+      const moment = await momentAt(askedMs);
       if (stop.aborted) return;
+      this.moment.value = moment;
+      const atMs = moment.isOldest ? moment.atMs : askedMs;
+
       // List without pagination, because a continue token for an old revision expires before that revision is compacted.
       await readTable(
         resource,
         namespace,
-        { ...exactRevisionQuery(revision), limit: '0' },
+        { ...exactRevisionQuery(moment.revision), limit: '0' },
         stop,
         ({ columnDefinitions, rows }) => {
           this.columns = columnDefinitions ?? this.columns;

@@ -1,6 +1,7 @@
 import type { ReplicaSet } from '@flotilla/api';
 import { api, type KubeObject, type ObjectMeta } from '../api/api.js';
 import { apiPath, countText, type Resource, resourceOf } from '../api/resources.js';
+import { annotationPatch } from './revisions.js';
 
 const strategic = 'application/strategic-merge-patch+json';
 const merge = 'application/merge-patch+json';
@@ -24,12 +25,15 @@ export function restart(resource: Resource, object: KubeObject): Promise<unknown
   return api(pathOf(resource, object), { method: 'PATCH', contentType: strategic, body });
 }
 
-/** Rolls a Deployment back to an older ReplicaSet's template, as `kubectl rollout undo` does. */
+/** Rolls a Deployment back to an older ReplicaSet's template and annotations, as `kubectl rollout undo` does. */
 export function rollBack(resource: Resource, object: KubeObject, set: ReplicaSet): Promise<unknown> {
   const { metadata, spec } = set.spec?.template ?? {};
   const { 'pod-template-hash': _, ...labels } = metadata?.labels ?? {};
   const template = { metadata: { ...metadata, labels }, spec };
-  const body = [{ op: 'replace', path: '/spec/template', value: template }];
+  const body = [
+    { op: 'replace', path: '/spec/template', value: template },
+    ...annotationPatch(object.metadata.annotations, set.metadata.annotations),
+  ];
   return api(pathOf(resource, object), { method: 'PATCH', contentType: 'application/json-patch+json', body });
 }
 

@@ -4,14 +4,23 @@ import { Link, objectPath } from '../shell/routing.js';
 import { problemOf } from '../tables/problems.js';
 import { TableHead } from '../tables/table-head.js';
 import type { Row } from '../tables/table-rows.js';
+import { currentText } from '../tables/time-cells.js';
 import { useLiveTable } from '../tables/use-live-table.js';
+import { useNowMs } from '../use-now.js';
 
 const shownColumns = ['Ready', 'Status', 'Restarts', 'IP'];
 
 /** The pods of one node, from the live table that the map and the list of pods also use. */
 export function NodePods({ pods, nodeName }: { readonly pods: Resource; readonly nodeName: string }) {
   const { columns, rows, loaded, error } = useLiveTable(pods);
-  const cell = ({ cells }: Row, column: string) => String(cells[columns.findIndex(({ name }) => name === column)] ?? '');
+  const nowMs = useNowMs();
+  const cell = (row: Row, column: string) =>
+    currentText(
+      columns,
+      row,
+      columns.findIndex(({ name }) => name === column),
+      nowMs,
+    );
   const keyOf = ({ object: { metadata } }: Row) => `${metadata.namespace}/${metadata.name}`;
   const onNode = [...rows.values()].filter((row) => cell(row, 'Node') === nodeName);
   onNode.sort((a, b) => compareText(keyOf(a), keyOf(b)));

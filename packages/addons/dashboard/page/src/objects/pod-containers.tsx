@@ -1,8 +1,8 @@
 import type { ContainerStatus } from '@flotilla/api';
-import { useEffect, useState } from 'preact/hooks';
 import type { KubeObject } from '../api/api.js';
 import { runningText } from '../tables/crash-status.js';
 import { TableHead } from '../tables/table-head.js';
+import { useNowMs } from '../use-now.js';
 import { lastExitText } from './object-details.js';
 import { shortenHashes } from './template-changes.js';
 
@@ -38,13 +38,4 @@ export function Containers({ pod }: { readonly pod: KubeObject }) {
       </table>
     </section>
   );
-}
-
-function useNowMs(): number {
-  const [, setTick] = useState(0);
-  useEffect(() => {
-    const timer = setInterval(() => setTick((tick) => tick + 1), 1_000);
-    return () => clearInterval(timer);
-  }, []);
-  return Date.now();
 }

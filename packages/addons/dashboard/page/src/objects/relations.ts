@@ -30,7 +30,10 @@ export function podSelectorOf({ plural }: Pick<Resource, 'plural'>, { spec }: Ku
 
 const relatedMax = 30;
 
-/** @throws ApiError if the user may not read a related resource */
+/**
+ * Omits the kinds that the user may not list.
+ * @throws ApiError
+ */
 export async function relationsOf(resource: Resource, object: KubeObject): Promise<Relations> {
   const { metadata } = object;
   const { namespace } = metadata;
@@ -99,10 +102,7 @@ export function podTemplateOf({ spec }: KubeObject): PodTemplate | undefined {
 
 /** The Services that select a workload's pods, with their ports as kubectl prints them. */
 async function servicesOf({ metadata }: PodTemplate, namespace: string | undefined): Promise<Relation[]> {
-  const services = await list('', 'services', namespace).catch((error: unknown) => {
-    if (error instanceof ApiError && error.code === 403) return [];
-    throw error;
-  });
+  const services = await list('', 'services', namespace);
   return services.flatMap((service) => {
     if (!matchesLabelSelector(podSelectorOf({ plural: 'services' }, service), metadata?.labels)) return [];
     const { type, ports = [] }: ServiceSpec = service['spec'];
@@ -113,7 +113,12 @@ async function servicesOf({ metadata }: PodTemplate, namespace: string | undefin
 
 async function list(group: string, plural: string, namespace: string | undefined): Promise<readonly KubeObject[]> {
   const resource = resourceOf(group, plural);
-  return resource === undefined ? [] : (await api<{ items: readonly KubeObject[] }>(apiPath(resource, namespace))).items;
+  try {
+    return resource === undefined ? [] : (await api<{ items: readonly KubeObject[] }>(apiPath(resource, namespace))).items;
+  } catch (error) {
+    if (error instanceof ApiError && error.code === 403) return [];
+    throw error;
+  }
 }
 
 function relation(group: string, plural: string, { metadata }: KubeObject, how: string): Relation[] {

@@ -5,6 +5,7 @@ import type { KubeObject } from '../api/api.js';
 import { apiPath, type Resource, resourceOf } from '../api/resources.js';
 import { usePoll } from '../api/use-poll.js';
 import { navigate, objectPath } from '../shell/routing.js';
+import { useNowMs } from '../use-now.js';
 import { rollBack } from './actions.js';
 import { type Revision, revisionsOf } from './revisions.js';
 import { shortenHashes, type TemplateChange } from './template-changes.js';
@@ -16,6 +17,7 @@ export function RevisionsTab({ resource, object }: { readonly resource: Resource
   const { namespace, name, resourceVersion } = object.metadata;
   const sets = resourceOf('apps', 'replicasets');
   const { value, error } = usePoll<{ items: ReplicaSet[] }>(sets && `/k8s${apiPath(sets, namespace)}`, everyMs, resourceVersion);
+  const nowMs = useNowMs();
   const [failure, setFailure] = useState<Error>();
   // The cast is safe, because only Deployments have this tab.
   const revisions = value && revisionsOf(object as unknown as Deployment, value.items);
@@ -36,7 +38,7 @@ export function RevisionsTab({ resource, object }: { readonly resource: Resource
         <article key={revision.number} class="card" aria-label={`Revision ${revision.number}`}>
           <header class="bar">
             <h2>{`Revision ${revision.number}`}</h2>
-            <span class="quiet">{timeText(revision)}</span>
+            <span class="quiet">{timeText(revision, nowMs)}</span>
             {index === 0 && <span class="count">Current</span>}
             {revision.set !== revisions[0]?.set && (
               <button type="button" onClick={() => restore(revision)}>
@@ -51,10 +53,10 @@ export function RevisionsTab({ resource, object }: { readonly resource: Resource
   );
 }
 
-function timeText({ time, restores }: Revision): string {
+function timeText({ time, restores }: Revision, nowMs: number): string {
   if (time === undefined) return 'Time not recorded';
   const date = new Date(time).toLocaleString(undefined, { dateStyle: 'medium', timeStyle: 'short' });
-  return `${restores === undefined ? '' : 'About '}${ageOf(time, Date.now())} ago, ${date}`;
+  return `${restores === undefined ? '' : 'About '}${ageOf(time, nowMs)} ago, ${date}`;
 }
 
 function Changes({ revision: { number, set, restores, base, changes } }: { readonly revision: Revision }) {

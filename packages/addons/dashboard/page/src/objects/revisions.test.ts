@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Deployment, PodTemplateSpec, ReplicaSet } from '@flotilla/api';
-import { revisionsOf } from './revisions.js';
+import { annotationPatch, revisionsOf } from './revisions.js';
 import { shortenHashes, templateChanges } from './template-changes.js';
 
 const template = (container: object, annotations?: object) =>
@@ -72,6 +72,17 @@ test('a restart and a changed Secret are named as such', () => {
   ]);
   assert.deepEqual(changes(template({}), release('secret/b=1')), ['Secret b is tracked||']);
   assert.deepEqual(changes(template({}), template({}, { 'kubectl.kubernetes.io/restartedAt': 'now' })), ['Restarted||']);
+});
+
+test("a restored revision brings back its own annotations, and leaves the Deployment's", () => {
+  const current = { 'kubernetes.io/change-cause': 'broken', later: '1', 'flotilla.local/application': 'shop' };
+  assert.deepEqual(
+    annotationPatch(current, { 'kubernetes.io/change-cause': 'first', 'deployment.kubernetes.io/revision': '1' }),
+    [
+      { op: 'add', path: '/metadata/annotations/kubernetes.io~1change-cause', value: 'first' },
+      { op: 'remove', path: '/metadata/annotations/later' },
+    ],
+  );
 });
 
 test('a digest is shortened, and its tag kept', () => {

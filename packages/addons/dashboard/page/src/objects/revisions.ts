@@ -54,3 +54,23 @@ function retirementTime(set: ReplicaSet | undefined, successor: number): string 
     .sort()
     .at(-1);
 }
+
+type Annotations = Readonly<Record<string, string>>;
+
+/** The annotations that describe the Deployment itself, or a ReplicaSet's bookkeeping, and not one revision. */
+const isLasting = (key: string) =>
+  key.startsWith('deployment.kubernetes.io/') ||
+  ['kubectl.kubernetes.io/last-applied-configuration', 'flotilla.local/application', 'flotilla.local/checksum-key'].includes(key);
+
+/**
+ * The JSON patch that gives a Deployment the annotations of an earlier revision, such as its change cause. Without it, the
+ * controller would copy the current ones over them.
+ */
+export function annotationPatch(current: Annotations = {}, restored: Annotations = {}): readonly object[] {
+  return Object.keys({ ...current, ...restored })
+    .filter((key) => !isLasting(key) && current[key] !== restored[key])
+    .map((key) => {
+      const path = `/metadata/annotations/${key.replace('/', '~1')}`;
+      return Object.hasOwn(restored, key) ? { op: 'add', path, value: restored[key] } : { op: 'remove', path };
+    });
+}

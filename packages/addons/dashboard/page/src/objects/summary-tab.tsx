@@ -1,18 +1,22 @@
 import { useEffect, useState } from 'preact/hooks';
-import { ageOf } from '../age.js';
 import { api, type KubeObject } from '../api/api.js';
 import { isPods, type Resource } from '../api/resources.js';
 import { EventList } from '../cluster/overview.js';
 import { Why } from '../cluster/why.js';
+import { Age } from '../shell/age-text.js';
 import { Link, objectPath } from '../shell/routing.js';
 import { NodeUsage, PodUsage } from '../usage/usage.js';
+import { useTick } from '../use-now.js';
 import { ContentSummary } from './content-summary.js';
 import { timeOf } from './journey.js';
 import { Containers } from './pod-containers.js';
 import { Ports } from './pod-ports.js';
 import { PodStatus } from './pod-status.js';
-import { type Relation, type Relations, relationsOf } from './relations.js';
+import type { Relation } from './relations.js';
+import { useRelations } from './use-relations.js';
 import { WorkloadImages } from './workload-images.js';
+
+const eventsEveryMs = 15_000;
 
 interface SummaryProps {
   readonly resource: Resource;
@@ -43,7 +47,9 @@ export function SummaryTab({ resource, object }: SummaryProps) {
         <h2>Metadata</h2>
         <dl>
           <dt>Created</dt>
-          <dd title={creationTimestamp}>{`${ageOf(creationTimestamp, Date.now())} ago`}</dd>
+          <dd title={creationTimestamp}>
+            <Age sinceMs={Date.parse(creationTimestamp ?? '')} /> ago
+          </dd>
           <Pairs title="Labels" pairs={labels} />
           <Pairs title="Annotations" pairs={annotations} />
         </dl>
@@ -69,13 +75,7 @@ function Pairs({ title, pairs }: { readonly title: string; readonly pairs: Reado
 }
 
 function RelationMap({ resource, object }: SummaryProps) {
-  const [relations, setRelations] = useState<Relations>();
-  const { resourceVersion } = object.metadata;
-  // Depend on the resourceVersion rather than on the object's identity.
-  useEffect(() => {
-    // Hide the section on an error, for example if the user may not read the related objects.
-    relationsOf(resource, object).then(setRelations, () => setRelations(undefined));
-  }, [resource, resourceVersion]);
+  const relations = useRelations(resource, object);
   if (relations === undefined || relations.before.length + relations.after.length === 0) return null;
   return (
     <section aria-label="Relations">
@@ -133,7 +133,9 @@ function Conditions({ object }: { readonly object: KubeObject }) {
             <tr key={type}>
               <th scope="row">{type}</th>
               <td>{status}</td>
-              <td>{ageOf(lastTransitionTime, Date.now())}</td>
+              <td>
+                <Age sinceMs={Date.parse(lastTransitionTime ?? '')} />
+              </td>
               <td>{[reason, message].filter(Boolean).join(': ')}</td>
             </tr>
           ))}
@@ -157,13 +159,14 @@ function Events({ object: { metadata } }: { readonly object: KubeObject }) {
 /** The events of one object, newest first. */
 export function useEvents(namespace: string, uid: string, revision: string | undefined): readonly KubeObject[] {
   const [events, setEvents] = useState<readonly KubeObject[]>([]);
-  // Reload when the object changes, since there are probably new events.
+  const tick = useTick(eventsEveryMs);
+  // Also reload when the object changes, since there are probably new events.
   useEffect(() => {
     const path = `/api/v1/namespaces/${namespace}/events?fieldSelector=involvedObject.uid=${uid}`;
     api<{ items: readonly KubeObject[] }>(path).then(
       ({ items }) => setEvents([...items].sort((a, b) => timeOf(b) - timeOf(a))),
       () => {}, // the user may be allowed to read the object but not its events
     );
-  }, [namespace, uid, revision]);
+  }, [namespace, uid, revision, tick]);
   return events;
 }

@@ -40,10 +40,11 @@ export function mayBeCrashing(columns: readonly Column[], { cells }: Row): boole
  */
 export function withCrashStatus(
   columns: readonly Column[],
-  { cells, object }: Row,
+  received: Row,
   nowMs: number,
 ): { readonly row: Row; readonly untilMs?: number } {
-  const row = { cells, object: { metadata: object.metadata } };
+  const { cells, object } = received;
+  const row = { ...received, object: { metadata: object.metadata } };
   const index = indexOf(columns, 'Status');
   if (cells[index] !== 'Running') return { row };
 

@@ -9,7 +9,7 @@ export interface ListColumn extends Column {
 
 const namespaceColumn: ListColumn = { name: 'Namespace', type: 'string', priority: 0, index: -1, isLink: false };
 
-/** The columns of a list in their order. A phone has room for about two, so the name and the status come first there. */
+/** The columns of a list in their order. On a phone, the name and the status come first. */
 export function listColumns(
   all: readonly Column[],
   { wide, showsNamespace, isPhone }: Readonly<Record<'wide' | 'showsNamespace' | 'isPhone', boolean>>,

@@ -1,26 +1,30 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { ageOf } from '../age.js';
 import { isPods, type Resource, titleOf } from '../api/resources.js';
+import type { Moment } from '../history/history.js';
 import { selectedTime, TimePicker, withSelectedTime } from '../history/moment.js';
 import { usePastTable } from '../history/past-table.js';
 import { NamespacePicker, selectedNamespace } from '../shell/namespace-picker.js';
 import { useIsPhone } from '../shell/phone.js';
-import { currentUrl, Link, navigate, objectPath, setQuery } from '../shell/routing.js';
-import { type ListColumn, listColumns } from './list-columns.js';
+import { currentUrl, navigate, objectPath, setQuery } from '../shell/routing.js';
+import { useNowMs } from '../use-now.js';
+import { listColumns } from './list-columns.js';
+import { ListRow } from './list-row.js';
+import { phoneLayout } from './phone-rows.js';
 import { useUsageColumns } from './pod-usage-columns.js';
 import { problemOf } from './problems.js';
-import { cellText, matching, type Row, type ShownTable, sorted, widthOf } from './table-rows.js';
+import { matching, parseFilter } from './row-filter.js';
+import { type Row, type ShownTable, sorted, widthOf } from './table-rows.js';
+import { durationMsOf } from './time-cells.js';
 import { useLiveTable } from './use-live-table.js';
 
 /** Must match the style sheet's row height: off-screen rows are replaced by a spacer. */
-const rowPixels = 30;
+const desktopRowPixels = 30;
 const spareRows = 12;
 /** The rendered window moves by this many rows at a time, not on every scroll event. */
 const rowsAtOnce = 10;
 /** The gap between columns. */
 const gapCharacters = 3;
-/** Must match the style sheet's padding of `main`, on both sides together. */
-const pagePaddingPixels = 32;
+const columnCharactersMax = 48;
 
 interface ListProps {
   readonly resource: Resource;
@@ -39,22 +43,29 @@ export function ListView({ resource }: { readonly resource: Resource }) {
 }
 
 function PresentList({ resource, namespace }: ListProps) {
-  const table = useUsageColumns(useLiveTable(resource, namespace), isPods(resource), namespace);
-  return <List resource={resource} namespace={namespace} table={table} />;
+  const { table, notice } = useUsageColumns(useLiveTable(resource, namespace), isPods(resource), namespace);
+  return <List resource={resource} namespace={namespace} table={table} notice={notice} />;
 }
 
 function PastList({ resource, namespace, atMs }: ListProps & { readonly atMs: number }) {
-  return <List resource={resource} namespace={namespace} atMs={atMs} table={usePastTable(resource, namespace, atMs)} />;
+  const table = usePastTable(resource, namespace, atMs);
+  const moment = table.moment.value;
+  return (
+    <List resource={resource} namespace={namespace} atMs={moment?.isOldest ? moment.atMs : atMs} moment={moment} table={table} />
+  );
 }
 
 interface ShownListProps extends ListProps {
   readonly table: ShownTable;
   /** The time shown. Absent for the live list. */
   readonly atMs?: number;
+  readonly moment?: Moment | undefined;
+  readonly notice?: string | undefined;
 }
 
 /** A virtualized list: only the visible rows are rendered, so that 10,000 objects stay fast. */
-function List({ resource, namespace, table, atMs }: ShownListProps) {
+function List({ resource, namespace, table, atMs, moment, notice }: ShownListProps) {
+  const nowMs = useNowMs();
   const query = currentUrl.value.searchParams;
   const text = query.get('q') ?? '';
   const wide = query.has('wide');
@@ -64,21 +75,28 @@ function List({ resource, namespace, table, atMs }: ShownListProps) {
   const isPhone = useIsPhone();
   const columns = listColumns(table.columns, { wide, showsNamespace, isPhone });
   const nameColumn = columns.find(({ isLink }) => isLink)?.index ?? 0;
+  const filter = useMemo(() => parseFilter(text), [text]);
   // Memoized, because scrolling re-renders without changing the rows or widths.
   const rows = useMemo(() => {
-    const byDefault = showsNamespace ? [-1, nameColumn] : [nameColumn];
+    const startsWithTime = table.columns[nameColumn]?.name === 'Last Seen';
+    const byDefault = showsNamespace && !startsWithTime ? [-1, nameColumn] : [nameColumn];
     const by = order === undefined ? byDefault : [order.column, ...byDefault];
-    return sorted(matching([...table.rows.values()], text), by, order?.descending ?? false);
-  }, [table, table.version.value, text, order, showsNamespace, nameColumn]);
-  const widths = useMemo(() => {
-    const all = columns.map(({ index, name }) => `${widthOf(rows, index, name) + gapCharacters}ch`);
-    // On a phone, the name leaves room for the next column, and wraps instead.
-    return isPhone && all.length > 1 ? all.with(0, `max(16ch, min(${all[0]}, 100vw - ${pagePaddingPixels}px - ${all[1]}))`) : all;
+    const durationOf = (row: Row, column: number) => durationMsOf(table.columns, row, column, nowMs);
+    return sorted(matching([...table.rows.values()], filter), by, order?.descending ?? false, durationOf);
+  }, [table, table.version.value, filter, order, showsNamespace, nameColumn]);
+  const { widths, spans, rowPixels } = useMemo(() => {
+    if (isPhone) {
+      // Each value but the name follows its title.
+      const lengths = columns.map(({ index, name }) => widthOf(rows, index, '') + (name === 'Name' ? 0 : name.length + 1));
+      return { widths: [], ...phoneLayout(lengths) };
+    }
+    const lengths = columns.map(({ index, name }) => Math.min(widthOf(rows, index, name), columnCharactersMax));
+    return { widths: lengths.map((length) => `${length + gapCharacters}ch`), spans: [], rowPixels: desktopRowPixels };
   }, [rows, wide, showsNamespace, isPhone]);
 
   const open = ({ object: { metadata } }: Row) =>
     navigate(withSelectedTime(objectPath(resource, metadata.namespace, metadata.name)));
-  const { scroller, window, chosen, measure, onKeyDown } = useScrolling(rows, open);
+  const { scroller, window, chosen, measure, onKeyDown } = useScrolling(rows, rowPixels, open);
   const shown = rows.slice(window.first, window.first + window.count);
 
   const sortBy = (column: number) =>
@@ -92,6 +110,7 @@ function List({ resource, namespace, table, atMs }: ShownListProps) {
     </th>
   );
 
+  const problem = table.error.value ?? filter.problem;
   return (
     <section class="list">
       <header class="bar">
@@ -110,13 +129,17 @@ function List({ resource, namespace, table, atMs }: ShownListProps) {
         <label>
           <input type="checkbox" checked={wide} onChange={() => setQuery({ wide: wide ? '' : '1' })} /> All columns
         </label>
-        <TimePicker />
+        <TimePicker moment={moment} />
       </header>
-      {table.error.value !== undefined && <p class="problem">{table.error.value}</p>}
+      {problem !== undefined && <p class="problem">{problem}</p>}
+      {notice !== undefined && <p class="notice">{notice}</p>}
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a table that is longer than the page is scrolled by keys */}
       {/* biome-ignore lint/a11y/noStaticElementInteractions: the same; each row has a link besides */}
       <div class="rows" ref={scroller} onScroll={measure} onKeyDown={onKeyDown} tabIndex={0}>
-        <table aria-rowcount={rows.length + 1} style={{ width: `max(100%, ${['0px', ...widths].join(' + ')})` }}>
+        <table
+          aria-rowcount={rows.length + 1}
+          style={{ width: `max(100%, ${['0px', ...widths].join(' + ')})`, '--row': `${rowPixels}px` }}
+        >
           <colgroup>
             {widths.map((width, index) => (
               // The index is the key, because columns have no ID.
@@ -135,7 +158,9 @@ function List({ resource, namespace, table, atMs }: ShownListProps) {
                 row={row}
                 resource={resource}
                 columns={columns}
-                atMs={atMs}
+                tableColumns={table.columns}
+                spans={spans}
+                nowMs={atMs ?? nowMs}
                 problem={problemOf(resource.plural, table.columns, row)}
                 isChosen={window.first + offset === chosen}
               />
@@ -150,7 +175,7 @@ function List({ resource, namespace, table, atMs }: ShownListProps) {
 }
 
 /** Tracks which rows are in view, and which one the keyboard has chosen. */
-function useScrolling(rows: readonly Row[], open: (row: Row) => void) {
+function useScrolling(rows: readonly Row[], rowPixels: number, open: (row: Row) => void) {
   const [window, setWindow] = useState({ first: 0, count: 60 });
   const [chosen, setChosen] = useState(-1);
   const scroller = useRef<HTMLDivElement>(null);
@@ -192,30 +217,4 @@ function emptyText(resource: Resource, namespace: string, filter: string): strin
   const filtered = filter === '' ? '' : ' match the filter';
   const place = namespace === '' ? '' : ` in namespace ${namespace}`;
   return `No ${titleOf(resource)}${filtered}${place}.`;
-}
-
-interface ListRowProps {
-  readonly row: Row;
-  readonly resource: Resource;
-  readonly columns: readonly ListColumn[];
-  readonly problem: string | undefined;
-  readonly isChosen: boolean;
-  readonly atMs: number | undefined;
-}
-
-function ListRow({ row, resource, columns, problem, isChosen, atMs }: ListRowProps) {
-  const { metadata } = row.object;
-  return (
-    <tr class={`${problem === undefined ? '' : 'wrong'} ${isChosen ? 'chosen' : ''}`} aria-selected={isChosen}>
-      {columns.map(({ name, index, isLink }) => {
-        const cell = index < 0 ? metadata.namespace : row.cells[index];
-        const text = name === 'Age' ? ageOf(metadata.creationTimestamp, atMs ?? Date.now()) : cellText(cell);
-        return (
-          <td key={index} title={text}>
-            {isLink ? <Link to={withSelectedTime(objectPath(resource, metadata.namespace, metadata.name))}>{text}</Link> : text}
-          </td>
-        );
-      })}
-    </tr>
-  );
 }

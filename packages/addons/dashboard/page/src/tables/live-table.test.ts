@@ -6,7 +6,15 @@ import { type TestContext, test } from 'node:test';
 import type { Resource } from '../api/resources.js';
 import { LiveTable } from './live-table.js';
 
-const pods = { group: '', version: 'v1', plural: 'pods', kind: 'Pod', namespaced: true } as Resource;
+const pods = {
+  group: '',
+  version: 'v1',
+  plural: 'pods',
+  kind: 'Pod',
+  namespaced: true,
+  verbs: ['list', 'watch'],
+  shortNames: [],
+} satisfies Resource;
 const tableOf = (...names: string[]) => ({
   metadata: { resourceVersion: '1' },
   rows: names.map((name) => ({ cells: [name], object: { metadata: { name, uid: name } } })),

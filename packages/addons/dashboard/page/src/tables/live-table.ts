@@ -71,8 +71,10 @@ export class LiveTable implements ShownTable {
     while (!signal.aborted) {
       try {
         if (this.#revision === '') await this.#list(signal);
-        await this.#watch(signal);
-        this.#failures = 0;
+        if (this.resource.verbs.includes('watch')) {
+          await this.#watch(signal);
+          this.#failures = 0;
+        } else this.#revision = ''; // It is listed again instead, at growing intervals.
       } catch (error) {
         if (signal.aborted) return;
         this.error.value = error instanceof Error ? error.message : String(error);
@@ -144,7 +146,7 @@ export class LiveTable implements ShownTable {
       const { uid, resourceVersion } = row.object.metadata;
       if (resourceVersion !== undefined) this.#revision = resourceVersion;
       if (type === 'DELETED') this.rows.delete(uid);
-      else if (type !== 'BOOKMARK') this.#set(row);
+      else if (type !== 'BOOKMARK') this.#set({ ...row, receivedMs: Date.now() });
     }
     if (type !== 'BOOKMARK') this.#changed();
   }

@@ -2,7 +2,8 @@ import { parseQuantity } from '@flotilla/api';
 import { mebibytesQuantity } from '@flotilla/base';
 import { useMemo } from 'preact/hooks';
 import type { ObjectMeta } from '../api/api.js';
-import { usePoll } from '../api/use-poll.js';
+import { isDenied, usePoll } from '../api/use-poll.js';
+import { noMetricsText } from '../usage/usage.js';
 import type { Column, Row, ShownTable } from './table-rows.js';
 
 const everyMs = 15_000;
@@ -27,17 +28,22 @@ export function usageCells({ containers }: PodMetrics): readonly string[] {
 }
 
 /** Adds CPU and memory to a table of pods, if the user may read their metrics. */
-export function useUsageColumns(table: ShownTable, isOfPods: boolean, namespace: string): ShownTable {
+export function useUsageColumns(
+  table: ShownTable,
+  isOfPods: boolean,
+  namespace: string,
+): { readonly table: ShownTable; readonly notice: string | undefined } {
   const scope = namespace === '' ? '' : `/namespaces/${encodeURIComponent(namespace)}`;
   const path = isOfPods ? `/k8s/apis/metrics.k8s.io/v1beta1${scope}/pods` : undefined;
-  const items = usePoll<{ readonly items: readonly PodMetrics[] }>(path, everyMs).value?.items;
+  const { value, error: failure } = usePoll<{ readonly items: readonly PodMetrics[] }>(path, everyMs);
+  const items = failure === undefined ? value?.items : undefined;
   const measured = useMemo(
     // Rows are immutable, so only those that changed are extended again.
     () =>
       items && { cells: new Map(items.map((item) => [keyOf(item.metadata), usageCells(item)])), rows: new WeakMap<Row, Row>() },
     [items],
   );
-  return useMemo(() => {
+  const shown = useMemo(() => {
     if (measured === undefined || table.columns.length === 0) return table;
     const extended = (row: Row): Row => {
       const cells = measured.cells.get(keyOf(row.object.metadata)) ?? [];
@@ -49,4 +55,5 @@ export function useUsageColumns(table: ShownTable, isOfPods: boolean, namespace:
     const rows = new Map([...table.rows].map(([key, row]) => [key, extended(row)]));
     return { version, error, loaded, columns: [...table.columns, ...usageColumns], rows };
   }, [table, table.version.value, measured]);
+  return { table: shown, notice: failure === undefined || isDenied(failure) ? undefined : noMetricsText };
 }

@@ -1,12 +1,16 @@
 import { parseQuantity } from '@flotilla/api';
 import { useEffect, useState } from 'preact/hooks';
 import { api, type KubeObject } from '../api/api.js';
+import { isDenied } from '../api/use-poll.js';
 import { Chart, SpanChoice, type UsagePoint } from './usage-chart.js';
 
 const everyMs = 15_000;
 /** After a polling gap this long, as in a hidden tab, the history is requested again. */
 const forgottenMs = 120_000;
 const dayMs = 24 * 3_600_000;
+
+export const noMetricsText =
+  'CPU and memory are unknown, because the metrics API does not respond. “flotilla why” tells the cause.';
 
 interface Measured {
   readonly name: string;
@@ -18,7 +22,11 @@ interface Measured {
 type Usage = ReadonlyMap<string, readonly UsagePoint[]>;
 
 /** Polls the metrics API for history and current usage, by node or container name. */
-function useUsage(path: string, read: (answer: KubeObject) => readonly Measured[]): Usage {
+function useUsage(
+  path: string,
+  read: (answer: KubeObject) => readonly Measured[],
+): { readonly usage: Usage; readonly isDown: boolean } {
+  const [isDown, setDown] = useState(false);
   const [usage, setUsage] = useState<Usage>(new Map());
   // `read` is not a dependency, because its behavior never changes.
   useEffect(() => {
@@ -28,14 +36,16 @@ function useUsage(path: string, read: (answer: KubeObject) => readonly Measured[
       const asksPast = atMs - lastMs > forgottenMs;
       const measured = read(await api(asksPast ? `${path}?history=true` : path));
       lastMs = atMs;
+      setDown(false);
       setUsage((before) => new Map(measured.map((one) => [one.name, pointsOf(one, before.get(one.name) ?? [], atMs)])));
     };
-    const poll = () => void load().catch(() => {}); // without metrics, no charts are shown
+    // No charts are shown for what is not measured, or to a user who may not read it.
+    const poll = () => void load().catch((error: unknown) => (isDenied(error) ? setUsage(new Map()) : setDown(true)));
     poll();
     const timer = setInterval(() => document.visibilityState === 'visible' && poll(), everyMs);
     return () => clearInterval(timer);
   }, [path]);
-  return usage;
+  return { usage, isDown };
 }
 
 function pointsOf({ usage, history }: Measured, before: readonly UsagePoint[], atMs: number): readonly UsagePoint[] {
@@ -59,16 +69,20 @@ const nodeItems = ({ items }: KubeObject) =>
  * @param name the node to show; by default, the nodes that use the most CPU are shown
  */
 export function NodeUsage({ name }: { readonly name?: string }) {
-  const all = [...useUsage('/apis/metrics.k8s.io/v1beta1/nodes', nodeItems)].filter(([one]) => (name ?? one) === one);
+  const { usage, isDown } = useUsage('/apis/metrics.k8s.io/v1beta1/nodes', nodeItems);
+  const all = [...usage].filter(([one]) => (name ?? one) === one);
   const busiest = all.sort(([, a], [, b]) => (b.at(-1)?.cpu ?? 0) - (a.at(-1)?.cpu ?? 0)).slice(0, nodesShownMax);
   const title = all.length > nodesShownMax ? 'Resource usage of the busiest nodes' : 'Resource usage';
-  return <UsageCharts title={title} usage={busiest.sort(([a], [b]) => a.localeCompare(b))} />;
+  return <UsageCharts isDown={isDown} title={title} usage={busiest.sort(([a], [b]) => a.localeCompare(b))} />;
 }
 
 const podContainers = ({ containers }: KubeObject) => containers as readonly Measured[];
 
 export function PodUsage({ pod: { metadata, spec } }: { readonly pod: KubeObject }) {
-  const usage = useUsage(`/apis/metrics.k8s.io/v1beta1/namespaces/${metadata.namespace}/pods/${metadata.name}`, podContainers);
+  const { usage, isDown } = useUsage(
+    `/apis/metrics.k8s.io/v1beta1/namespaces/${metadata.namespace}/pods/${metadata.name}`,
+    podContainers,
+  );
   const marksOf = (container: string, resource: string) => {
     const { requests, limits } =
       [...spec.containers, ...(spec.initContainers ?? [])].find(({ name }) => name === container)?.resources ?? {};
@@ -77,16 +91,18 @@ export function PodUsage({ pod: { metadata, spec } }: { readonly pod: KubeObject
       ...(limits?.[resource] !== undefined && { limit: amount(limits[resource]) }),
     };
   };
-  return <UsageCharts title="Resource usage" usage={[...usage]} marksOf={marksOf} />;
+  return <UsageCharts isDown={isDown} title="Resource usage" usage={[...usage]} marksOf={marksOf} />;
 }
 
 interface UsageChartsProps {
   readonly title: string;
+  readonly isDown: boolean;
   readonly usage: readonly (readonly [name: string, points: readonly UsagePoint[]])[];
   readonly marksOf?: (name: string, resource: string) => Readonly<Record<string, number>>;
 }
 
-function UsageCharts({ title, usage, marksOf = () => ({}) }: UsageChartsProps) {
+function UsageCharts({ title, isDown, usage, marksOf = () => ({}) }: UsageChartsProps) {
+  if (isDown) return <p class="notice metrics">{noMetricsText}</p>;
   if (usage.length === 0) return null;
   return (
     <section>

@@ -1,0 +1,8 @@
+import { ageText } from '../age.js';
+import { useNowMs } from '../use-now.js';
+
+/** The time since `sinceMs`, which moves on; nothing if that is not a number. */
+export function Age({ sinceMs }: { readonly sinceMs: number }) {
+  const nowMs = useNowMs();
+  return Number.isNaN(sinceMs) ? null : ageText((nowMs - sinceMs) / 1_000);
+}
