@@ -2,6 +2,7 @@ import { createServer } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import { StatusError, statusErrors } from '@flotilla/api';
 import { errorMessage, type Logger } from '@flotilla/base';
+import { ConnectionError } from '@flotilla/client';
 import { createApp, rejectionCode, upgradeOf } from '@flotilla/http/server';
 import { explainPlainHttp, listen, type ReloadingTls } from '@flotilla/process';
 import { apiProxyRoutes, proxyToApi } from './api-proxy.js';
@@ -76,6 +77,7 @@ export async function serveDashboard(options: ServerOptions): Promise<() => Prom
 
 function statusErrorOf(error: unknown): StatusError | undefined {
   if (error instanceof StatusError) return error;
+  if (error instanceof ConnectionError) return statusErrors.serviceUnavailable(`cannot reach an API server: ${error.message}`);
   const code = rejectionCode(error);
   if (code === 413) return statusErrors.requestEntityTooLarge(`limit is ${bodyBytesMax}`);
   return code === undefined ? undefined : new StatusError(code, 'BadRequest', errorMessage(error));

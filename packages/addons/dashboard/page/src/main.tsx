@@ -1,7 +1,8 @@
 import { render } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { loadResources, resourceOf, resources } from './api/resources.js';
-import { signOut, token } from './api/session.js';
+import { loadScope, scope } from './api/scope.js';
+import { isRefused, signOut, token } from './api/session.js';
 import { isDenied, usePoll } from './api/use-poll.js';
 import { LabView } from './cluster/lab-view.js';
 import { Overview } from './cluster/overview.js';
@@ -16,7 +17,7 @@ import { namespaceQuery } from './shell/namespace-picker.js';
 import { Navigation } from './shell/navigation.js';
 import { currentUrl, Link } from './shell/routing.js';
 import { Search } from './shell/search.js';
-import { SignIn } from './shell/sign-in.js';
+import { SessionNotice, SignIn } from './shell/sign-in.js';
 import { theme, themes } from './shell/theme.js';
 import { UnsavedEdits } from './shell/unsaved-edits.js';
 import { ListView } from './tables/list-view.js';
@@ -32,7 +33,7 @@ function App() {
 
   useEffect(() => {
     if (isSignedIn && isConnected)
-      loadResources().then(
+      Promise.all([loadResources(), loadScope()]).then(
         () => setError(undefined),
         (failure: Error) => setError(failure.message),
       );
@@ -59,7 +60,8 @@ function App() {
       </header>
       <Navigation isOpen={isMenuOpen} />
       <main id="main">
-        {!isConnected && (
+        <SessionNotice />
+        {!isConnected && !isRefused.value && (
           <p class="banner" role="alert">
             Disconnected from the cluster. The data shown may be out of date. Reconnecting…
           </p>
@@ -90,7 +92,7 @@ function ThemeChoice() {
 
 function View() {
   const [, view, group = '', , plural = '', namespace, name = ''] = currentUrl.value.pathname.split('/').map(decodeURIComponent);
-  if (resources.value.length === 0) return <p class="quiet">Loading…</p>;
+  if (resources.value.length === 0 || scope.value === undefined) return <p class="quiet">Loading…</p>;
   if (view === '') return <Overview />;
   if (view === 'create') return <CreateView />;
   if (view === 'raft') return <RaftView />;

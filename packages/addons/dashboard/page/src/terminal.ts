@@ -1,5 +1,5 @@
 import { Terminal } from '@xterm/xterm';
-import { socket } from './api/api.js';
+import { ApiError, apiText, socket } from './api/api.js';
 import { theme } from './shell/theme.js';
 
 const protocol = 'v5.channel.k8s.io';
@@ -21,7 +21,9 @@ terminal.open(place);
 const command = new URLSearchParams({ container: query.get('container') ?? '', stdin: 'true', stdout: 'true', tty: 'true' });
 for (const word of ['/bin/sh', '-c', 'command -v bash >/dev/null && exec bash || exec sh']) command.append('command', word);
 const [namespace, pod] = ['namespace', 'pod'].map((name) => encodeURIComponent(query.get(name) ?? ''));
-const opened = socket(`/k8s/api/v1/namespaces/${namespace}/pods/${pod}/exec?${command}`, [protocol]);
+const path = `/api/v1/namespaces/${namespace}/pods/${pod}/exec?${command}`;
+const opened = socket(`/k8s${path}`, [protocol]);
+let stage: 'opening' | 'open' | 'ended' = 'opening';
 
 function send(kind: number, text: string): void {
   const bytes = new TextEncoder().encode(text);
@@ -41,7 +43,20 @@ function fit(): void {
   if (columns > 1 && rows > 1) terminal.resize(columns, rows);
 }
 
+function tell(text: string): void {
+  terminal.write(`\r\n${text.replace(/\.?\s*$/, '.')} Select Reconnect for a new shell.\r\n`);
+}
+
+/** Browsers hide why a WebSocket was rejected, so repeat the request over HTTP for the error. */
+async function rejectionText(): Promise<string> {
+  const failure = await apiText(path).catch((error: unknown) => error);
+  // A request that would be accepted now fails only because it is no WebSocket.
+  const isReason = failure instanceof ApiError && !/upgrade request required/i.test(failure.message);
+  return isReason ? `The terminal did not open: ${failure.message}` : 'The terminal did not open';
+}
+
 opened.onopen = () => {
+  stage = 'open';
   fit();
   send(channel.resize, JSON.stringify({ Width: terminal.cols, Height: terminal.rows }));
   terminal.focus();
@@ -51,10 +66,14 @@ opened.onmessage = ({ data }: MessageEvent<ArrayBuffer>) => {
   if (bytes[0] === channel.stdout || bytes[0] === channel.stderr) terminal.write(bytes.subarray(1));
   if (bytes[0] === channel.status) {
     const status = JSON.parse(new TextDecoder().decode(bytes.subarray(1))) as { status: string; message?: string };
-    terminal.write(`\r\n[${status.status === 'Success' ? 'ended' : status.message}]\r\n`);
+    stage = 'ended';
+    tell(status.status === 'Success' ? 'The shell has ended' : `The shell has ended: ${status.message}`);
   }
 };
-opened.onclose = () => terminal.write('\r\n[closed]\r\n');
+opened.onclose = async () => {
+  if (stage === 'opening') tell(await rejectionText());
+  if (stage === 'open') tell('The connection was lost');
+};
 terminal.onData((text) => send(channel.stdin, text));
 terminal.onResize(({ cols, rows }) => send(channel.resize, JSON.stringify({ Width: cols, Height: rows })));
 addEventListener('resize', fit);

@@ -1,5 +1,6 @@
 import { jsonText, parseJson } from '@flotilla/api';
-import { signOut, token } from './session.js';
+import { forbiddenText } from './forbidden-text.js';
+import { dropRefusedToken, token } from './session.js';
 
 /** An error response, with the server's message. */
 export class ApiError extends Error {
@@ -41,6 +42,8 @@ export interface RequestOptions {
   readonly body?: unknown;
   readonly contentType?: string;
   readonly signal?: AbortSignal;
+  /** A token to try in place of the session's, or null for none. Its refusal leaves the session alone. */
+  readonly bearer?: string | null;
   /** Called with the text of each Warning header. */
   readonly onWarning?: (text: string) => void;
 }
@@ -80,13 +83,14 @@ export async function fetchFromServer<T>(path: string, call: RequestOptions = {}
 
 async function request(
   path: string,
-  { method = 'GET', accept, body, contentType, signal, onWarning }: RequestOptions,
+  { method = 'GET', accept, body, contentType, signal, bearer, onWarning }: RequestOptions,
 ): Promise<Response> {
+  const sent = bearer === undefined ? token.value : bearer;
   const response = await fetch(path, {
     method,
     headers: {
       accept: accept ?? 'application/json',
-      ...(token.value !== undefined && { authorization: `Bearer ${token.value}` }),
+      ...(sent && { authorization: `Bearer ${sent}` }),
       ...(body !== undefined && { 'content-type': contentType ?? 'application/json' }),
     },
     ...(body !== undefined && { body: jsonText(body) }),
@@ -95,9 +99,9 @@ async function request(
   for (const [, text = ''] of response.headers.get('warning')?.matchAll(/299 \S+ "((?:[^"\\]|\\.)*)"/g) ?? [])
     onWarning?.(text.replace(/\\(.)/g, '$1'));
   if (response.ok) return response;
-  if (response.status === 401 && token.value !== undefined) void signOut();
+  if (response.status === 401 && bearer === undefined && sent !== undefined) dropRefusedToken();
   const text = await response.text();
-  throw new ApiError(response.status, messageOf(text) ?? `${response.status} ${response.statusText}`);
+  throw new ApiError(response.status, forbiddenText(messageOf(text) ?? `${response.status} ${response.statusText}`));
 }
 
 function messageOf(text: string): string | undefined {

@@ -1,47 +1,74 @@
 import { signal } from '@preact/signals';
+import { drafts } from '../shell/drafts.js';
 
 const key = 'flotilla-token';
-/** The localStorage key of the user's cached discovery results. */
+/** The localStorage keys of the user's cached discovery results and namespaces. */
 export const resourcesKey = 'flotilla-resources';
-const unconfirmedKey = 'flotilla-unconfirmed-sign-out';
+export const scopeKey = 'flotilla-scope';
+/** The sessionStorage key of the `Ending` of this tab's last session. */
+const endingKey = 'flotilla-session-ending';
 const signOutTimeoutMs = 5_000;
+
+/** `unconfirmed`: the server did not confirm a sign-out. `refused`: the API stopped accepting the token. */
+type Ending = 'unconfirmed' | 'refused';
 
 /**
  * The user's bearer token. It stays in localStorage until it expires or the user signs out, and
  * never appears in a URL.
  */
 export const token = signal<string | undefined>(localStorage.getItem(key) ?? undefined);
+/** Whether the API has refused the token. The page then stays only for the sake of an unsaved edit. */
+export const isRefused = signal(false);
 
 export function signIn(value: string): void {
   localStorage.setItem(key, value);
+  sessionStorage.removeItem(endingKey);
   token.value = value;
 }
 
 /** The browser forgets the token first, so that it is gone even if the server does not respond. */
 export async function signOut(): Promise<void> {
-  const headers = { authorization: `Bearer ${token.value}` };
-  localStorage.removeItem(key);
-  localStorage.removeItem(resourcesKey);
-  sessionStorage.setItem(unconfirmedKey, 'true');
+  if (drafts.peek().size > 0 && !confirm('Sign out, and discard your unsaved edits?')) return;
+  drafts.value = new Map();
+  forgetUser('unconfirmed');
 
-  const request = { method: 'POST', headers, keepalive: true, signal: AbortSignal.timeout(signOutTimeoutMs) };
-  const response = await fetch('/sign-out', request).catch(() => undefined);
+  const response = await endOnServer();
   // 401 means that the token has already stopped working.
-  if (response?.ok || response?.status === 401) sessionStorage.removeItem(unconfirmedKey);
-  forget();
-}
-
-/** Whether this tab has signed out without the server's confirmation that the session has ended. */
-export function isSignOutUnconfirmed(): boolean {
-  return sessionStorage.getItem(unconfirmedKey) !== null;
-}
-
-/** Reloads the dashboard, so that the next user sees none of this user's data. */
-function forget(): void {
+  if (response?.ok || response?.status === 401) sessionStorage.removeItem(endingKey);
+  // A reload ensures that the next user sees none of this user's data.
   location.replace('/');
+}
+
+/** Asks for another token at the same URL. */
+export function dropRefusedToken(): void {
+  if (isRefused.peek()) return;
+  isRefused.value = true;
+  // The token is gone if the user is signing out, and another one if they have signed in again in another tab.
+  const stored = localStorage.getItem(key);
+  if (stored === null) return;
+  if (stored === token.peek()) forgetUser('refused');
+  void endOnServer();
+  if (drafts.peek().size === 0) location.reload();
+}
+
+/** How this tab's last session ended, unless it was by a confirmed sign-out. */
+export function lastEnding(): Ending | null {
+  return sessionStorage.getItem(endingKey) as Ending | null; // The cast is safe, because only `forgetUser` writes it.
+}
+
+function forgetUser(ending: Ending): void {
+  for (const name of [key, resourcesKey, scopeKey]) localStorage.removeItem(name);
+  sessionStorage.setItem(endingKey, ending);
+}
+
+/** Also closes the pods' web pages that the user has opened. */
+function endOnServer(): Promise<Response | undefined> {
+  const headers = { authorization: `Bearer ${token.peek()}` };
+  const request = { method: 'POST', headers, keepalive: true, signal: AbortSignal.timeout(signOutTimeoutMs) };
+  return fetch('/sign-out', request).catch(() => undefined);
 }
 
 /** Reloads when another tab signs in or out. */
 addEventListener('storage', (event) => {
-  if (event.key === key) forget();
+  if (event.key === key) location.reload();
 });

@@ -3,7 +3,7 @@ import { useMemo, useState } from 'preact/hooks';
 import { countText, type Resource } from '../api/resources.js';
 import { usePoll } from '../api/use-poll.js';
 import { useLiveTable } from '../tables/use-live-table.js';
-import { type Lab, UndoButton, useLab } from './lab.js';
+import { type Lab, UndoButton, undoText, useLab } from './lab.js';
 import { type Capacity, HostCard, NodeCard, Pods } from './map-cards.js';
 import { type LabProcess, type MapNode, placePods, podStates, processesByHost } from './map-model.js';
 import type { Member } from './raft-changes.js';
@@ -28,7 +28,9 @@ export function ClusterMap({ kinds }: { readonly kinds: { readonly nodes: Resour
   const isCompact = nodes.length > cardsMax;
   const matching = nodes.filter(({ name, status }) => `${name} ${status}`.toLowerCase().includes(filter.toLowerCase()));
   const carded = isCompact ? nodes.filter(({ name }) => name === selected) : nodes;
-  const errors = [lab.error, nodeTable.error.value, podTable.error.value].filter((error) => error !== undefined);
+  const errors = [...new Set([lab.error, nodeTable.error.value, podTable.error.value])].filter((error) => error !== undefined);
+  // The role "view" does not include nodes.
+  if (nodeTable.isForbidden) return null;
 
   return (
     <section class="cluster-map" aria-label="Cluster map">
@@ -41,6 +43,7 @@ export function ClusterMap({ kinds }: { readonly kinds: { readonly nodes: Resour
           </>
         )}
       </header>
+      {lab.processes !== undefined && lab.error === undefined && <p class="kind">{undoText}</p>}
       {errors.map((error) => (
         <p key={error} class="problem">
           {error}

@@ -1,6 +1,6 @@
 import { mebibytesText } from '@flotilla/base';
 import { TableHead } from '../tables/table-head.js';
-import { HostActions, ProcessActions, UndoButton, useLab } from './lab.js';
+import { HostActions, ProcessActions, UndoButton, undoText, useLab } from './lab.js';
 import { processState } from './map-model.js';
 
 /** The fault injection view: a table of the cluster's processes, with their restart counts and memory usage. */
@@ -15,7 +15,7 @@ export function LabView() {
       <p class="quiet">
         {lab.isUnavailable
           ? 'The fault lab is available to administrators of a cluster created by "flotilla up".'
-          : 'Inject a fault and watch the cluster recover. A killed process restarts automatically.'}
+          : `Inject a fault and watch the cluster recover. A killed process restarts automatically. ${undoText}`}
       </p>
       {lab.error !== undefined && <p class="problem">{lab.error}</p>}
       {lab.hosts.length > 0 && (

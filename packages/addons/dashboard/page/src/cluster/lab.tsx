@@ -5,6 +5,10 @@ import type { LabHost, LabProcess } from './map-model.js';
 
 const everyMs = 1_500;
 
+export const undoText = 'If a fault takes the dashboard or the API away, undo it with “flotilla lab undo”.';
+/** The dashboard reaches the API through these components, and needs both to undo a fault. */
+const lifelines: readonly string[] = ['dashboard', 'loadbalancer'];
+
 export interface Lab {
   /** The local cluster's processes. Undefined while loading, and if fault injection is unavailable. */
   readonly processes: readonly LabProcess[] | undefined;
@@ -27,7 +31,8 @@ export function useLab(): Lab {
     hosts.refresh();
   };
   const isUnavailable = isDenied(processes.error);
-  const error = failure ?? (isUnavailable ? undefined : processes.error?.message);
+  const cause = failure ?? (isUnavailable ? undefined : processes.error?.message);
+  const error = cause && `${cause.replace(/\.?$/, '.')} ${undoText}`;
   return { processes: processes.value?.processes, hosts: hosts.value?.hosts ?? [], isUnavailable, error, act };
 }
 
@@ -46,14 +51,21 @@ function FaultButton({
   label,
   name,
   path,
+  question,
 }: {
   readonly lab: Lab;
   readonly label: string;
   readonly name: string;
   readonly path: string;
+  /** Asked before the fault is injected. */
+  readonly question?: string | undefined;
 }) {
   return (
-    <button type="button" aria-label={`${label} ${name}`} onClick={lab.act(path)}>
+    <button
+      type="button"
+      aria-label={`${label} ${name}`}
+      onClick={() => (question === undefined || confirm(question)) && lab.act(path)()}
+    >
       {label}
     </button>
   );
@@ -73,14 +85,16 @@ export function HostActions({ lab, host: { name, cut, slow } }: { readonly lab: 
 
 export function ProcessActions({
   lab,
-  process: { name, paused, slow, wanted },
+  process: { name, component, paused, slow, wanted },
 }: {
   readonly lab: Lab;
   readonly process: LabProcess;
 }) {
-  const button = (label: string, action: string) => (
-    <FaultButton lab={lab} label={label} name={name} path={`processes/${name}/${action}`} />
-  );
+  const button = (label: string, action: string) => {
+    const isLasting = lifelines.includes(component) && ['stop', 'pause'].includes(action);
+    const question = isLasting ? `${label} ${name}? This page may stop working. To undo it, run “flotilla lab undo”.` : undefined;
+    return <FaultButton lab={lab} label={label} name={name} path={`processes/${name}/${action}`} question={question} />;
+  };
   return (
     <span class="actions">
       {button('Kill', 'kill')}

@@ -1,8 +1,10 @@
 import { useEffect, useState } from 'preact/hooks';
 import { api, type KubeObject } from '../api/api.js';
 import { countText, type Resource, resourceOf, resourceOfKind, titleOf } from '../api/resources.js';
+import { isConfined } from '../api/scope.js';
 import { timeOf } from '../objects/journey.js';
 import { Age } from '../shell/age-text.js';
+import { NamespacePicker, selectedNamespace } from '../shell/namespace-picker.js';
 import { Link, listPath, objectPath } from '../shell/routing.js';
 import { useLiveTable } from '../tables/use-live-table.js';
 import { NodeUsage } from '../usage/usage.js';
@@ -20,32 +22,35 @@ const counted: readonly (readonly [group: string, plural: string])[] = [
   ['', 'persistentvolumeclaims'],
 ];
 
-/** Problems with their causes, the cluster map, resource usage and recent warnings. */
+/** Problems with their causes, the cluster map, resource usage and recent warnings. A user of some namespaces sees one of them. */
 export function Overview() {
   const nodes = resourceOf('', 'nodes');
   const pods = resourceOf('', 'pods');
+  const namespace = isConfined() ? selectedNamespace() : '';
   return (
-    <section class="overview">
+    <section key={namespace} class="overview">
       <header class="bar">
         <h1>Overview</h1>
+        {isConfined() && <NamespacePicker />}
         {counted
           .flatMap(([group, plural]) => resourceOf(group, plural) ?? [])
+          .filter(({ namespaced }) => namespaced || !isConfined())
           .map((resource) => (
-            <Count key={resource.plural} resource={resource} />
+            <Count key={resource.plural} resource={resource} namespace={namespace} />
           ))}
       </header>
       <div class="columns">
-        <ClusterProblems />
-        {nodes && pods && <ClusterMap kinds={{ nodes, pods }} />}
+        <ClusterProblems namespace={namespace} />
+        {nodes && pods && !isConfined() && <ClusterMap kinds={{ nodes, pods }} />}
       </div>
       <NodeUsage />
-      <Warnings />
+      <Warnings namespace={namespace} />
     </section>
   );
 }
 
-function Count({ resource }: { readonly resource: Resource }) {
-  const { loaded, rows } = useLiveTable(resource);
+function Count({ resource, namespace }: { readonly resource: Resource; readonly namespace: string }) {
+  const { loaded, rows } = useLiveTable(resource, namespace);
   if (!loaded.value || rows.size === 0) return null;
   return (
     <Link to={listPath(resource)} class="count">
@@ -58,11 +63,12 @@ const warningsEveryMs = 15_000;
 const warningsShown = 8;
 
 /** Events are numerous and short-lived, so they are polled, not watched. */
-function Warnings() {
+function Warnings({ namespace }: { readonly namespace: string }) {
   const [events, setEvents] = useState<readonly KubeObject[]>([]);
   useEffect(() => {
+    const within = namespace && `/namespaces/${encodeURIComponent(namespace)}`;
     const load = () =>
-      api<{ items: readonly KubeObject[] }>('/api/v1/events?fieldSelector=type=Warning&limit=500').then(
+      api<{ items: readonly KubeObject[] }>(`/api/v1${within}/events?fieldSelector=type=Warning&limit=500`).then(
         ({ items }) => setEvents([...items].sort((a, b) => timeOf(b) - timeOf(a)).slice(0, warningsShown)),
         () => {},
       );

@@ -2,6 +2,7 @@ import type { PodStatus } from '@flotilla/api';
 import type { Finding, NodePlacement, ObjectRef, Report } from '@flotilla/why';
 import { useState } from 'preact/hooks';
 import type { KubeObject } from '../api/api.js';
+import { forbiddenText } from '../api/forbidden-text.js';
 import { countText, isPods, type Resource, resourceOfKind } from '../api/resources.js';
 import { usePoll } from '../api/use-poll.js';
 import { Link, objectPath } from '../shell/routing.js';
@@ -12,9 +13,9 @@ import { TableHead } from '../tables/table-head.js';
 const everyMs = 3_000;
 const shownAtFirst = 10;
 
-/** What `flotilla why` finds in the whole cluster. */
-export function ClusterProblems() {
-  const { value, error } = usePoll<Report>('/findings', everyMs);
+/** What `flotilla why` finds in one namespace, or in the whole cluster if that is empty. */
+export function ClusterProblems({ namespace }: { readonly namespace: string }) {
+  const { value, error } = usePoll<Report>(`/findings${namespace && `?${new URLSearchParams({ namespace })}`}`, everyMs);
   return (
     <section class="problems" aria-label="Problems">
       <h2>Problems</h2>
@@ -79,7 +80,7 @@ function ReportView({ report, error }: { readonly report: Report | undefined; re
         <details class="quiet">
           <summary>{`${countText(skipped.length, 'resource type')} not checked`}</summary>
           {skipped.map((reason) => (
-            <p key={reason}>{reason}</p>
+            <p key={reason}>{forbiddenText(reason)}</p>
           ))}
         </details>
       )}

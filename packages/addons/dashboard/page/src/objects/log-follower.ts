@@ -1,16 +1,10 @@
 import type { ContainerStatus, PodStatus } from '@flotilla/api';
 import { ApiError, api, apiText, type ObjectMeta, socket } from '../api/api.js';
 import { apiPath, type Resource } from '../api/resources.js';
+import { type LogLine, parseLogLine } from './log-lines.js';
 
-export interface LogLine {
-  readonly pod: string;
-  readonly container: string;
-  /** As `sortableTime` returns it; empty for an error. */
-  readonly time: string;
-  readonly text: string;
-}
-
-const tailLines = 500;
+/** How much of a log is shown at first. */
+export const tailLines = 500;
 const retryMs = 2_000;
 
 export interface FollowOptions {
@@ -85,12 +79,11 @@ class PodFollower {
     source.socket = opened;
 
     const shownUpTo = source.newest;
-    const flush = readLines(opened, (line) => {
-      const [, time = '', text = line] = /^(\d{4}-\S+Z) (.*)$/s.exec(line) ?? [];
-      const order = sortableTime(time);
-      if (time !== '' && order <= shownUpTo) return;
-      if (order > source.newest) source.newest = order;
-      add({ pod: this.#name, container: name, time: order, text });
+    const flush = readLines(opened, (text) => {
+      const line = parseLogLine(this.#name, name, text);
+      if (line.time !== '' && line.time <= shownUpTo) return;
+      if (line.time > source.newest) source.newest = line.time;
+      add(line);
     });
 
     let wasAccepted = false;
@@ -132,12 +125,6 @@ class PodFollower {
     clearTimeout(this.#retry);
     this.#retry = setTimeout(() => void this.#sync(), retryMs);
   }
-}
-
-/** Pads the fraction of an RFC 3339 time, whose trailing zeros a runtime may omit. */
-export function sortableTime(time: string): string {
-  const [seconds = '', fraction = ''] = time.slice(0, -1).split('.');
-  return time === '' ? '' : `${seconds}.${fraction.padEnd(9, '0')}`;
 }
 
 /** @returns a function that passes on a last line without a line break */

@@ -1,18 +1,25 @@
-import { labelSelectorText } from '@flotilla/api';
-import { compareText } from '@flotilla/base';
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { apiText, type KubeObject } from '../api/api.js';
-import { apiPath, isPods, type Resource, resourceOf } from '../api/resources.js';
-import { type LogLine, sortableTime } from './log-follower.js';
-import { podSelectorOf } from './relations.js';
+import type { KubeObject } from '../api/api.js';
+import { countText, isPods, type Resource, resourceOf } from '../api/resources.js';
+import { tailLines } from './log-follower.js';
+import { containing, type LogLine, mergeLines } from './log-lines.js';
+import { goneLinesMax, goneLogs, type LogQuery, wholeLogs } from './read-logs.js';
 import { linesMax, podsMax, useLines, usePods } from './use-log-lines.js';
 
 /** The debounce delay of the search box. */
 const typedMs = 300;
+const timeFormat = new Intl.DateTimeFormat(undefined, { timeStyle: 'medium', hourCycle: 'h23' });
 
 interface LogsProps {
   readonly resource: Resource;
   readonly object: KubeObject;
+}
+
+/** The lines that were read once, in addition to those that are followed. */
+interface Reading {
+  readonly lines: readonly LogLine[];
+  readonly isCut?: boolean;
+  readonly error?: string;
 }
 
 /** Follows, searches and downloads the logs of a pod or of all pods of a workload. */
@@ -24,64 +31,67 @@ export function LogsTab({ resource, object }: LogsProps) {
 function Logs({ pods, resource, object }: LogsProps & { readonly pods: Resource }) {
   const [search, setSearch] = useState('');
   const [previous, setPrevious] = useState(false);
-  const [gone, setGone] = useState<readonly LogLine[]>();
-  const [error, setError] = useState<string>();
+  const [asksGone, setAsksGone] = useState(false);
+  const [result, setResult] = useState<Reading & { readonly asked: string }>();
+  const [saving, setSaving] = useState<string>();
   const { chosen, listError } = usePods(pods, resource, object);
-  const lines = useLines(pods, chosen, previous);
-  const output = useRef<HTMLDivElement>(null);
-  const isAtEnd = useRef(true);
-  const { uid } = object.metadata;
+  const { lines, errors } = useLines(pods, chosen, previous);
 
-  // Request the logs of deleted pods and earlier runs again when the search text changes. The nodes do the
-  // filtering, because they retain more lines than the browser can hold.
-  const asksGone = gone !== undefined;
+  const read = async (isWhole: boolean, query: LogQuery): Promise<Reading> => {
+    const [gone, whole] = await Promise.all([
+      asksGone ? goneLogs(resource, object, query) : [],
+      isWhole ? wholeLogs(chosen, previous, query) : [],
+    ]);
+    return { lines: mergeLines(gone, whole), isCut: gone.length >= goneLinesMax };
+  };
+
+  // Only the end of a log is followed, so a search reads all of it again.
+  const needsReading = asksGone || search !== '';
+  const asked = JSON.stringify([search, previous, asksGone, search !== '' && chosen.map(({ uid }) => uid)]);
   useEffect(() => {
-    if (!asksGone) return;
+    if (!needsReading) return;
     const stop = new AbortController();
     const ask = () =>
-      linesOfGone(resource, object, search, stop.signal).then(
-        setGone,
-        (failure: Error) => stop.signal.aborted || setError(failure.message),
+      read(search !== '', { pods, search, signal: stop.signal }).then(
+        (found) => setResult({ ...found, asked }),
+        ({ message }: Error) => stop.signal.aborted || setResult({ lines: [], error: message, asked }),
       );
     const timer = setTimeout(ask, search === '' ? 0 : typedMs);
     return () => {
       clearTimeout(timer);
       stop.abort();
     };
-  }, [uid, asksGone, search]);
+  }, [asked]);
 
-  const found = useMemo(() => {
-    const wanted = search.toLowerCase();
-    const all = gone === undefined ? lines : [...withoutShown(gone, lines), ...lines];
-    return wanted === '' ? all : all.filter(({ text }) => text.toLowerCase().includes(wanted));
-  }, [lines, gone, search]);
-  const hasManyContainers = useMemo(
-    () => new Set([...(gone ?? []), ...lines].map((line) => line.container)).size > 1,
-    [lines, gone],
-  );
-  const sourceOf = ({ pod, container }: LogLine) => {
-    if (isPods(resource)) return container;
-    return hasManyContainers && container !== '' ? `${pod}/${container}` : pod;
-  };
-  const names = useMemo(() => [...new Set([...(gone ?? []), ...lines].map(sourceOf))], [lines, gone]);
+  const reading = needsReading && result?.asked === asked ? result : undefined;
+  const found = useMemo(() => mergeLines(reading?.lines ?? [], containing(lines, search)), [lines, reading, search]);
+  const shown = useMemo(() => found.slice(-linesMax), [found]);
 
-  // Scroll to the end when lines arrive, unless the user has scrolled up.
-  useLayoutEffect(() => {
-    const box = output.current;
-    if (box && isAtEnd.current) box.scrollTop = box.scrollHeight;
-  }, [found]);
-  const onScroll = ({ currentTarget: box }: { readonly currentTarget: HTMLElement }) => {
-    isAtEnd.current = box.scrollHeight - box.scrollTop - box.clientHeight < 40;
+  const save = async () => {
+    setSaving('');
+    try {
+      const all = mergeLines((await read(true, { pods, search })).lines, containing(lines, search));
+      const { sourceOf, names } = sourcesOf(resource, all);
+      download(
+        `${object.metadata.name}.log`,
+        all.map((line) => `${names.length > 1 ? `${sourceOf(line)} ` : ''}${line.text}\n`),
+      );
+      setSaving(undefined);
+    } catch (error) {
+      setSaving(`Not saved: ${(error as Error).message}`);
+    }
   };
 
-  const save = () => {
-    const text = found.map((line) => (names.length > 1 ? `${sourceOf(line)} ${line.text}` : line.text)).join('\n');
-    const link = document.createElement('a');
-    link.href = URL.createObjectURL(new Blob([text, '\n'], { type: 'text/plain' }));
-    link.download = `${object.metadata.name}.log`;
-    link.click();
-    setTimeout(() => URL.revokeObjectURL(link.href), 1_000);
+  const status = () => {
+    if (needsReading && reading === undefined) return 'Reading…';
+    if (found.length > shown.length) return `The newest ${shown.length} of ${found.length} lines`;
+    if (search !== '')
+      return `${countText(found.length, 'line')} in ${reading?.error === undefined ? 'the whole log' : 'the end of the log'}`;
+    return lines.length < tailLines
+      ? countText(found.length, 'line')
+      : `The newest ${found.length} lines. Search and Save cover the whole log.`;
   };
+  const problems = [reading?.error, listError, saving, ...errors].filter((problem) => problem);
 
   return (
     <section class="logs">
@@ -96,70 +106,87 @@ function Logs({ pods, resource, object }: LogsProps & { readonly pods: Resource 
         <label>
           <input type="checkbox" checked={previous} onChange={() => setPrevious(!previous)} /> Previous container
         </label>
-        <label title="Nodes keep these logs for a day">
-          <input type="checkbox" checked={asksGone} onChange={() => setGone(asksGone ? undefined : [])} /> Deleted pods
+        <label title="Nodes keep these logs for a limited time">
+          <input type="checkbox" checked={asksGone} onChange={() => setAsksGone(!asksGone)} /> Deleted pods
         </label>
-        <button type="button" onClick={save}>
+        <button type="button" disabled={saving === ''} onClick={save}>
           Save
         </button>
-        <span class="quiet" role="status">{`${found.length} lines`}</span>
+        <span class="quiet" role="status">
+          {status()}
+        </span>
       </div>
-      {(error ?? listError) !== undefined && <p class="problem">{error ?? listError}</p>}
+      {problems.map((problem) => (
+        <p key={problem} class="problem">
+          {problem}
+        </p>
+      ))}
+      {reading?.isCut && <p class="quiet">{`Of deleted pods, each node returns only its newest ${goneLinesMax} lines.`}</p>}
       {chosen.length > podsMax && <p class="quiet">{`Following the newest ${podsMax} of ${chosen.length} pods.`}</p>}
-      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a log that is longer than the page is scrolled by keys */}
-      <div class="output" role="log" tabIndex={0} ref={output} onScroll={onScroll}>
-        {found.map((line, index) => (
-          // The index is the key, because lines have no ID.
-          <div key={index}>
-            {names.length > 1 && (
-              <b class={`source-${names.indexOf(sourceOf(line)) % 6} ${isSameSource(found[index - 1], line) ? 'repeated' : ''}`}>
-                {sourceOf(line)}
-              </b>
-            )}
-            {line.text}
-          </div>
-        ))}
-      </div>
+      <Output key={asked} resource={resource} lines={shown} />
     </section>
   );
 }
 
-/** Drops the lines that were followed live before their pod or container ended. */
-function withoutShown(gone: readonly LogLine[], shown: readonly LogLine[]): readonly LogLine[] {
-  const keyOf = ({ pod, container, time }: LogLine) => `${pod}/${container} ${time}`;
-  const keys = new Set(shown.map(keyOf));
-  return gone.filter((line) => !keys.has(keyOf(line)));
+/** How the lines' containers are named: with no more than tells them apart. */
+function sourcesOf(resource: Resource, lines: readonly LogLine[]) {
+  const hasManyContainers = new Set(lines.map(({ container }) => container)).size > 1;
+  const sourceOf = ({ pod, container }: LogLine) => {
+    if (isPods(resource)) return container;
+    return hasManyContainers ? `${pod}/${container}` : pod;
+  };
+  return { sourceOf, names: [...new Set(lines.map(sourceOf))].sort() };
 }
 
-function isSameSource(before: LogLine | undefined, { pod, container }: LogLine): boolean {
-  return before?.pod === pod && before.container === container;
-}
-
-/**
- * The retained logs of the object's deleted pods, or of the pod's earlier runs.
- * @throws ApiError
- */
-async function linesOfGone(
-  resource: Resource,
-  object: KubeObject,
-  search: string,
-  signal: AbortSignal,
-): Promise<readonly LogLine[]> {
-  const pods = resourceOf('', 'pods');
-  const isPod = resource.plural === 'pods';
-  const selector = isPod ? {} : podSelectorOf(resource, object);
-  if (pods === undefined || selector === undefined) return [];
-  const query = new URLSearchParams({
-    ended: 'true',
-    grep: search,
-    labelSelector: labelSelectorText(selector),
-    tailLines: String(linesMax),
+/** Stays at the newest line, unless the user has scrolled up. */
+function Output({ resource, lines }: { readonly resource: Resource; readonly lines: readonly LogLine[] }) {
+  const output = useRef<HTMLDivElement>(null);
+  const isAtEnd = useRef(true);
+  useLayoutEffect(() => {
+    const box = output.current;
+    if (box && isAtEnd.current) box.scrollTop = box.scrollHeight;
   });
-  const path = `${apiPath(pods, object.metadata.namespace, isPod ? object.metadata.name : '-')}/log?${query}`;
-  const lines = (await apiText(path, { signal })).split('\n').filter((line) => line !== '');
-  type Line = { readonly time: string; readonly pod: string; readonly container: string; readonly text: string };
-  return lines
-    .map((line) => JSON.parse(line) as Line) // The cast is safe, because Flotilla's API server defines this format.
-    .sort((a, b) => compareText(a.time, b.time))
-    .map(({ pod, container, time, text }) => ({ pod, container, time: sortableTime(time), text }));
+  const onScroll = ({ currentTarget: box }: { readonly currentTarget: HTMLElement }) => {
+    isAtEnd.current = box.scrollHeight - box.scrollTop - box.clientHeight < 40;
+  };
+
+  const rows = useMemo(() => {
+    const { sourceOf, names } = sourcesOf(resource, lines);
+    return lines.map((line, index) => {
+      const source = sourceOf(line);
+      const before = lines[index - 1];
+      const isRepeated = before !== undefined && sourceOf(before) === source;
+      return (
+        // The index is the key, because lines have no ID.
+        <div key={index}>
+          {names.length > 1 && <b class={`source-${names.indexOf(source) % 6} ${isRepeated ? 'repeated' : ''}`}>{source}</b>}
+          <LineTime time={line.time} />
+          {line.text}
+        </div>
+      );
+    });
+  }, [lines]);
+
+  return (
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: a log that is longer than the page is scrolled by keys
+    <div class="output" role="log" tabIndex={0} ref={output} onScroll={onScroll}>
+      {rows}
+    </div>
+  );
+}
+
+/** The local time of a line, with its date unless that is today. */
+function LineTime({ time }: { readonly time: string }) {
+  const date = new Date(`${time.slice(0, 19)}Z`);
+  if (Number.isNaN(date.getTime())) return null;
+  const day = date.toDateString() === new Date().toDateString() ? '' : `${date.toLocaleDateString()} `;
+  return <time>{`${day}${timeFormat.format(date)} `}</time>;
+}
+
+function download(name: string, parts: string[]): void {
+  const link = document.createElement('a');
+  link.href = URL.createObjectURL(new Blob([parts.join('')], { type: 'text/plain' }));
+  link.download = name;
+  link.click();
+  setTimeout(() => URL.revokeObjectURL(link.href), 1_000);
 }

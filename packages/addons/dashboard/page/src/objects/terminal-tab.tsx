@@ -1,24 +1,65 @@
-import { useState } from 'preact/hooks';
-import type { KubeObject } from '../api/api.js';
+import type { PodStatus } from '@flotilla/api';
+import { useEffect, useState } from 'preact/hooks';
+import { api, type KubeObject } from '../api/api.js';
 
 /**
  * A shell in a container. It runs in an iframe, because xterm.js injects inline styles, which the
  * main page's CSP forbids.
  */
 export function TerminalTab({ pod }: { readonly pod: KubeObject }) {
-  const containers = (pod['spec'].containers as { name: string }[]).map(({ name }) => name);
-  const [container, setContainer] = useState(containers[0] ?? '');
-  const query = new URLSearchParams({ namespace: pod.metadata.namespace ?? '', pod: pod.metadata.name, container });
+  const { namespace = '', name, annotations } = pod.metadata;
+  const containers = (pod['spec'].containers as { name: string }[]).map((one) => one.name);
+  const preferred = containers.find((one) => one === annotations?.['kubectl.kubernetes.io/default-container']);
+  const [container, setContainer] = useState(preferred ?? containers[0] ?? '');
+  const [attempt, setAttempt] = useState(0);
+  const [isAllowed, setAllowed] = useState(true);
+  useEffect(() => {
+    // If the review fails, the terminal shows its own error.
+    mayExec(namespace, name).then(setAllowed, () => setAllowed(true));
+  }, [attempt]);
+
+  const obstacle = isAllowed
+    ? whyNotRunning(pod['status'] ?? {}, container)
+    : `Your account cannot open a terminal in namespace ${namespace}. That takes the permission to create pods/exec, which the role “edit” has.`;
   return (
     <section class="terminal">
-      {containers.length > 1 && (
-        <select aria-label="Container" value={container} onChange={(event) => setContainer(event.currentTarget.value)}>
-          {containers.map((name) => (
-            <option key={name}>{name}</option>
-          ))}
-        </select>
+      <div class="bar">
+        {containers.length > 1 && (
+          <select aria-label="Container" value={container} onChange={(event) => setContainer(event.currentTarget.value)}>
+            {containers.map((one) => (
+              <option key={one}>{one}</option>
+            ))}
+          </select>
+        )}
+        <button type="button" onClick={() => setAttempt(attempt + 1)}>
+          Reconnect
+        </button>
+        {obstacle !== undefined && (
+          <span class="problem" role="alert">
+            {obstacle}
+          </span>
+        )}
+      </div>
+      {isAllowed && (
+        <iframe
+          key={`${container} ${attempt}`}
+          title={`Terminal in ${container}`}
+          src={`/terminal.html?${new URLSearchParams({ namespace, pod: name, container })}`}
+        />
       )}
-      <iframe key={container} title={`Terminal in ${container}`} src={`/terminal.html?${query}`} />
     </section>
   );
+}
+
+async function mayExec(namespace: string, name: string): Promise<boolean> {
+  const resourceAttributes = { verb: 'create', resource: 'pods', subresource: 'exec', namespace, name };
+  const body = { apiVersion: 'authorization.k8s.io/v1', kind: 'SelfSubjectAccessReview', spec: { resourceAttributes } };
+  return (await api('/apis/authorization.k8s.io/v1/selfsubjectaccessreviews', { method: 'POST', body }))['status'].allowed;
+}
+
+function whyNotRunning({ containerStatuses = [] }: PodStatus, container: string): string | undefined {
+  const { running, waiting, terminated } = containerStatuses.find(({ name }) => name === container)?.state ?? {};
+  if (running !== undefined) return undefined;
+  const reason = terminated === undefined ? (waiting?.reason ?? 'not started') : `exited with code ${terminated.exitCode}`;
+  return `A terminal needs a running container, and ${container} is not running: ${reason}. The Summary and Logs tabs tell why.`;
 }

@@ -4,11 +4,13 @@ import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { KubeObject, ObjectMeta } from '../api/api.js';
 import { isPods, type Resource } from '../api/resources.js';
 import { useLiveTable } from '../tables/use-live-table.js';
-import { LogFollower, type LogLine } from './log-follower.js';
+import { LogFollower } from './log-follower.js';
+import { byTime, type LogLine } from './log-lines.js';
 import { podSelectorOf } from './relations.js';
 
 export const linesMax = 5_000;
 export const podsMax = 20;
+const errorsMax = 3;
 
 /** The object itself, or the pods that it selects now, oldest first. */
 export function usePods(
@@ -28,23 +30,30 @@ export function usePods(
   }, [table.version.value, table.error.value, object]);
 }
 
-/** The lines of the pods' logs. Those of a pod stay when it is deleted. */
-export function useLines(pods: Resource, chosen: readonly ObjectMeta[], previous: boolean): readonly LogLine[] {
+/** The lines of the pods' logs in the order of time, and the errors in reading them. Those of a pod stay when it is deleted. */
+export function useLines(
+  pods: Resource,
+  chosen: readonly ObjectMeta[],
+  previous: boolean,
+): { readonly lines: readonly LogLine[]; readonly errors: readonly string[] } {
+  const [errors, setErrors] = useState<readonly string[]>([]);
   const [lines, setLines] = useState<readonly LogLine[]>([]);
   const [follower, setFollower] = useState<LogFollower>();
 
   useEffect(() => {
     setLines([]);
+    setErrors([]);
     let waiting: LogLine[] = [];
     let frame = 0;
     const add = (line: LogLine) => {
+      if (line.time === '') return setErrors((before) => [...new Set([...before, line.text])].slice(-errorsMax));
       // A hidden tab gets no frames.
       if (waiting.push(line) > 2 * linesMax) waiting = waiting.slice(-linesMax);
       frame ||= requestAnimationFrame(() => {
         const next = waiting;
         waiting = [];
         frame = 0;
-        setLines((before) => [...before, ...next].slice(-linesMax));
+        setLines((before) => byTime([...before, ...next]).slice(-linesMax));
       });
     };
 
@@ -57,5 +66,5 @@ export function useLines(pods: Resource, chosen: readonly ObjectMeta[], previous
   }, [previous]);
 
   useEffect(() => follower?.follow(chosen.slice(-podsMax)), [follower, chosen]);
-  return lines;
+  return { lines, errors };
 }

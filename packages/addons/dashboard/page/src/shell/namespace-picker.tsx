@@ -1,15 +1,21 @@
 import { signal } from '@preact/signals';
 import { useLayoutEffect } from 'preact/hooks';
 import { type Resource, resourceOf } from '../api/resources.js';
+import { scope } from '../api/scope.js';
 import { useLiveTable } from '../tables/use-live-table.js';
 import { currentUrl, setQuery } from './routing.js';
 
 /** The namespace of the last view that had a picker. */
 const lastNamespace = signal('');
 
-/** The namespace in the URL; empty if there is none. */
+/** The namespace in the URL. Without one, it is one of the user's own if they may see only some, and otherwise empty. */
 export function selectedNamespace(): string {
-  return currentUrl.value.searchParams.get('ns') ?? '';
+  return currentUrl.value.searchParams.get('ns') ?? ownNamespace();
+}
+
+function ownNamespace(): string {
+  const own = scope.value?.namespaces ?? [];
+  return own.find((name) => name === lastNamespace.value) ?? own[0] ?? '';
 }
 
 /** The query string to append to a link, so that the next view keeps the selected namespace. */
@@ -29,21 +35,30 @@ export function NamespacePicker({ fallback }: PickerProps) {
     lastNamespace.value = namespace;
   }, [namespace]);
   const resource = resourceOf('', 'namespaces');
+  const own = scope.value?.namespaces ?? [];
+  if (own.length > 0) return <Choice selected={namespace} names={own} />;
   return resource === undefined ? null : <Choices resource={resource} fallback={fallback} />;
+}
+
+function select({ currentTarget }: { readonly currentTarget: { readonly value: string } }): void {
+  setQuery({ ns: currentTarget.value.trim() });
 }
 
 function Choices({ resource, fallback }: PickerProps & { readonly resource: Resource }) {
   const table = useLiveTable(resource);
   const selected = selectedNamespace() || (fallback ?? '');
-  const select = ({ currentTarget }: { readonly currentTarget: { readonly value: string } }) =>
-    setQuery({ ns: currentTarget.value.trim() });
-  // Fall back to a text input, because a user with access to only some namespaces may be forbidden to list namespaces.
+  // Fall back to a text input for a user who may list neither namespaces nor the pods of any.
   if (!table.loaded.value && table.error.value !== undefined)
     return <input key={selected} aria-label="Namespace" placeholder="Namespace" defaultValue={selected} onChange={select} />;
-  const names = new Set([selected, fallback ?? '', ...[...table.rows.values()].map(({ object }) => object.metadata.name)]);
+  return (
+    <Choice selected={selected} names={[fallback ?? '', ...[...table.rows.values()].map(({ object }) => object.metadata.name)]} />
+  );
+}
+
+function Choice({ selected, names }: { readonly selected: string; readonly names: readonly string[] }) {
   return (
     <select aria-label="Namespace" value={selected} onChange={select}>
-      {[...names].sort().map((name) => (
+      {[...new Set([selected, ...names])].sort().map((name) => (
         <option key={name} value={name}>
           {name || 'All namespaces'}
         </option>

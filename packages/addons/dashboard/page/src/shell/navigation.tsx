@@ -1,5 +1,6 @@
 import { useEffect } from 'preact/hooks';
 import { type Resource, resourceOf, resources, titleOf } from '../api/resources.js';
+import { isConfined } from '../api/scope.js';
 import { usePoll } from '../api/use-poll.js';
 import { withSelectedTime } from '../history/moment.js';
 import { namespaceQuery } from './namespace-picker.js';
@@ -40,7 +41,9 @@ const sections: Readonly<Record<string, readonly (readonly [group: string, plura
  * @param isOpen whether it is expanded on narrow screens, where it collapses into a menu
  */
 export function Navigation({ isOpen }: { readonly isOpen: boolean }) {
-  const daily = Object.values(sections).flat();
+  // A user of some namespaces finds the kinds of the whole cluster only under "All resources".
+  const isDaily = ([group, plural]: readonly [string, string]) => !isConfined() || resourceOf(group, plural)?.namespaced;
+  const daily = Object.values(sections).flat().filter(isDaily);
   const rest = resources.value.filter(({ group, plural }) => !daily.some(([g, p]) => g === group && p === plural));
   const groups = [...new Set(rest.map(({ group }) => group))].sort();
 
@@ -59,10 +62,10 @@ export function Navigation({ isOpen }: { readonly isOpen: boolean }) {
       {Object.entries(sections).map(([title, kinds]) => (
         <section key={title}>
           <h2>{title}</h2>
-          <Kinds resources={kinds.flatMap(([group, plural]) => resourceOf(group, plural) ?? [])} />
+          <Kinds resources={kinds.filter(isDaily).flatMap(([group, plural]) => resourceOf(group, plural) ?? [])} />
         </section>
       ))}
-      <section>
+      <section hidden={isConfined()}>
         <h2>Internals</h2>
         <ul>
           <li>

@@ -1,6 +1,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { type Resource, resourceOf, resources, titleOf } from '../api/resources.js';
-import { liveTable } from '../tables/live-table.js';
+import { resourceOf, resources, titleOf } from '../api/resources.js';
+import { scope } from '../api/scope.js';
+import { type LiveTable, liveTable } from '../tables/live-table.js';
 import { listPath, navigate, objectPath } from './routing.js';
 
 /** The resources whose objects are searched by name. Kind names are searched for all resources. */
@@ -30,6 +31,8 @@ const hitsMax = 12;
 interface Hit {
   readonly kind: string;
   readonly label: string;
+  /** An object's namespace, or a kind's API group. */
+  readonly place: string | undefined;
   readonly path: string;
 }
 
@@ -53,16 +56,18 @@ export function Search() {
     return () => removeEventListener('keydown', listen);
   }, []);
 
-  const found = searched.flatMap(([group, plural]) => resourceOf(group, plural) ?? []);
+  const namespaces = scope.value?.namespaces ?? [''];
+  const found = searched
+    .flatMap(([group, plural]) => resourceOf(group, plural) ?? [])
+    .flatMap((resource) => (resource.namespaced ? namespaces : ['']).map((namespace) => liveTable(resource, namespace)));
   // Watch the searched resources only while the search is open.
   useEffect(() => {
     if (!isOpen) return undefined;
-    const ends = found.map((resource) => liveTable(resource).use());
+    const ends = found.map((table) => table.use());
     return () => {
       for (const end of ends) end();
     };
-    // `found` is omitted from the dependencies, because it does not change while the search is open.
-  }, [isOpen]);
+  }, [isOpen, resources.value, scope.value]);
 
   const hits = isOpen && text !== '' ? hitsOf(text.toLowerCase(), found) : [];
   const open = (hit: Hit | undefined) => {
@@ -90,7 +95,7 @@ export function Search() {
         aria-controls={hits.length > 0 ? 'hits' : undefined}
         value={text}
         onFocus={() => setOpen(true)}
-        onBlur={() => setTimeout(() => setOpen(false), 150)}
+        onBlur={() => setOpen(false)}
         onInput={(event) => {
           setText(event.currentTarget.value);
           setChosen(0);
@@ -98,10 +103,18 @@ export function Search() {
         onKeyDown={onKeyDown}
       />
       {hits.length > 0 && (
-        <div id="hits" role="listbox" aria-label="Search results">
+        // A press must leave the focus in the box: otherwise the results close before the click ends.
+        <div id="hits" role="listbox" aria-label="Search results" onMouseDown={(event) => event.preventDefault()}>
           {hits.map((hit, index) => (
-            <button type="button" role="option" key={hit.path} aria-selected={index === chosen} onClick={() => open(hit)}>
-              <span class="kind">{hit.kind}</span> {hit.label}
+            <button
+              type="button"
+              role="option"
+              tabIndex={-1}
+              key={hit.path}
+              aria-selected={index === chosen}
+              onClick={() => open(hit)}
+            >
+              <span class="kind">{hit.kind}</span> {hit.label} <span class="kind">{hit.place}</span>
             </button>
           ))}
         </div>
@@ -110,16 +123,23 @@ export function Search() {
   );
 }
 
-function hitsOf(text: string, kinds: readonly Resource[]): readonly Hit[] {
+function hitsOf(text: string, tables: readonly LiveTable[]): readonly Hit[] {
   const ofKinds = resources.value
     .filter(({ plural, shortNames }) => plural.includes(text) || shortNames.includes(text))
-    .map((resource) => ({ kind: 'kind', label: titleOf(resource), path: listPath(resource) }));
-  const ofNames = kinds.flatMap((resource) => {
-    const table = liveTable(resource);
+    .map((resource) => ({ kind: 'kind', label: titleOf(resource), place: resource.group, path: listPath(resource) }));
+  const ofNames = tables.flatMap((table) => {
+    const { resource } = table;
     void table.version.value;
     return [...table.rows.values()].flatMap(({ object: { metadata } }) =>
       metadata.name.includes(text)
-        ? [{ kind: resource.kind, label: metadata.name, path: objectPath(resource, metadata.namespace, metadata.name) }]
+        ? [
+            {
+              kind: resource.kind,
+              label: metadata.name,
+              place: metadata.namespace,
+              path: objectPath(resource, metadata.namespace, metadata.name),
+            },
+          ]
         : [],
     );
   });

@@ -22,6 +22,8 @@ export class LiveTable implements ShownTable {
   readonly version = signal(0);
   readonly error = signal<string | undefined>(undefined);
   readonly loaded = signal(false);
+  /** Whether `error` is a denial. */
+  isForbidden = false;
   columns: readonly Column[] = [];
   readonly rows = new Map<string, Row>();
   #users = 0;
@@ -61,6 +63,7 @@ export class LiveTable implements ShownTable {
     this.#socket?.close();
     this.#revision = '';
     this.#failures = 0;
+    this.isForbidden = false;
     this.rows.clear();
     this.loaded.value = false;
     this.error.value = undefined;
@@ -77,6 +80,7 @@ export class LiveTable implements ShownTable {
         } else this.#revision = ''; // It is listed again instead, at growing intervals.
       } catch (error) {
         if (signal.aborted) return;
+        this.isForbidden = error instanceof ApiError && error.code === 403;
         this.error.value = error instanceof Error ? error.message : String(error);
         // Stop, because a retry would fail in the same way.
         if (error instanceof ApiError && [401, 403, 404].includes(error.code)) return;
