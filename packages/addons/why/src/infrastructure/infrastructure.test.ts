@@ -86,6 +86,12 @@ test('reports missing or unavailable cluster DNS once, and accepts a DNS Service
   assert.equal(report([at('192.0.2.1'), replacement, slice('coredns', 1)]), '');
 });
 
+test('stopped metrics daemons are reported as such, and not as a Service that lacks a selector', () => {
+  const metrics = make('Service', 'metrics-server', { spec: { ports: [{ port: 443 }] } }, { namespace: 'kube-system' });
+  assert.match(report([metrics]), /^The metrics API is down[^\n]*$/);
+  assert.match(report([make('Service', 'metrics-server', { spec: { ports: [{ port: 443 }] } })]), /has no selector/);
+});
+
 test('reports a rejected coredns-custom ConfigMap until a later version is applied', () => {
   const objects = [
     dns,

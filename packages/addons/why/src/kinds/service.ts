@@ -68,11 +68,28 @@ function manualEndpoints(view: View, { metadata }: Persisted<Service>): number |
     .filter(({ conditions }) => conditions?.ready !== false).length;
 }
 
+/** Flotilla's metrics daemons run outside of pods, and write this Service's endpoints themselves. */
+function isBuiltInMetrics({ metadata }: Service): boolean {
+  return metadata.namespace === 'kube-system' && metadata.name === 'metrics-server';
+}
+
+function metricsOutage(view: View, service: Persisted<Service>): Finding {
+  return finding(service, {
+    reason: 'NoEndpoints',
+    cause: 'The metrics API is down: Service metrics-server has no ready endpoints',
+    evidence: ['"kubectl top", autoscalers and the dashboard get no CPU or memory usage.'],
+    fix: 'Start the metrics processes, or check their logs.',
+    command: 'flotilla status',
+    isNormal: isRecent(view, service.metadata.creationTimestamp),
+  });
+}
+
 /** Why connections to these ports of the Service do not reach a pod. */
 export function backendProblems(view: View, service: Persisted<Service>, ports: readonly ServicePort[]): readonly Finding[] {
   if (service.spec.type === 'ExternalName') return [];
   if (!hasSelector(service)) {
     if ((service.spec.ports ?? []).length === 0 || manualEndpoints(view, service) !== 0) return [];
+    if (isBuiltInMetrics(service)) return [metricsOutage(view, service)];
     const cause = `Service ${service.metadata.name} has no selector and no ready endpoints`;
     return [
       finding(service, {
