@@ -28,7 +28,7 @@ export const daemon = defineDaemon<Options>({
   description: 'Serves the web dashboard, which acts with the permissions of the signed-in user',
   options(command) {
     command
-      .option('--kubeconfig <file>', 'kubeconfig for the API server; its credentials only redeem sign-in links')
+      .option('--kubeconfig <file>', "kubeconfig for the API server; a user's requests carry their own token")
       .option('--bind-address <ip>', 'IP address to listen on', '127.0.0.1')
       .option('--cluster-name <name>', "the name that the dashboard shows (default: the API server's host)")
       .option('--supervisor-socket <path>', "control socket of a local cluster's supervisor, for the fault lab")

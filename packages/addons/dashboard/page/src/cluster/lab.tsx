@@ -6,8 +6,8 @@ import type { LabHost, LabProcess } from './map-model.js';
 const everyMs = 1_500;
 
 export const undoText = 'If a fault takes the dashboard or the API away, undo it with “flotilla lab undo”.';
-/** The dashboard reaches the API through these components, and needs both to undo a fault. */
-const lifelines: readonly string[] = ['dashboard', 'loadbalancer'];
+/** A request to undo a fault passes through these components. */
+const lifelines: readonly string[] = ['dashboard', 'loadbalancer', 'port-forwarder'];
 
 export interface Lab {
   /** The local cluster's processes. Undefined while loading, and if fault injection is unavailable. */
@@ -32,7 +32,8 @@ export function useLab(): Lab {
   };
   const isUnavailable = isDenied(processes.error);
   const cause = failure ?? (isUnavailable ? undefined : processes.error?.message);
-  const error = cause && `${cause.replace(/\.?$/, '.')} ${undoText}`;
+  const staleText = processes.error === undefined ? '' : ' The states shown may be out of date.';
+  const error = cause && `${cause.replace(/\.?$/, '.')}${staleText} “flotilla lab undo” undoes all faults.`;
   return { processes: processes.value?.processes, hosts: hosts.value?.hosts ?? [], isUnavailable, error, act };
 }
 

@@ -75,6 +75,7 @@ export function ChangesView() {
 }
 
 function Changes({ found: { since, kinds, unavailable } }: { readonly found: Found }) {
+  const [until] = useState(new Date().toLocaleTimeString());
   const newestFirst = kinds
     .flatMap(({ resource, changes }) =>
       changes.flatMap((change) => {
@@ -102,7 +103,7 @@ function Changes({ found: { since, kinds, unavailable } }: { readonly found: Fou
   return (
     <>
       <p class="quiet" role="status">
-        {`Since ${new Date(since.atMs).toLocaleTimeString()}${since.isOldest ? ', the oldest time that the cluster keeps' : ''}. `}
+        {`From ${new Date(since.atMs).toLocaleTimeString()}${since.isOldest ? ', the oldest time that the cluster keeps,' : ''} to ${until}. `}
         The newest come first. Status updates, Events and Leases are left out.
       </p>
       {failures.map((failure) => (

@@ -152,6 +152,7 @@ function Output({ resource, lines }: { readonly resource: Resource; readonly lin
 
   const rows = useMemo(() => {
     const { sourceOf, names } = sourcesOf(resource, lines);
+    const times = new Map([...new Set(lines.map(secondOf))].map((second) => [second, localTime(second)]));
     return lines.map((line, index) => {
       const source = sourceOf(line);
       const before = lines[index - 1];
@@ -160,7 +161,7 @@ function Output({ resource, lines }: { readonly resource: Resource; readonly lin
         // The index is the key, because lines have no ID.
         <div key={index}>
           {names.length > 1 && <b class={`source-${names.indexOf(source) % 6} ${isRepeated ? 'repeated' : ''}`}>{source}</b>}
-          <LineTime time={line.time} />
+          <time>{`${times.get(secondOf(line))} `}</time>
           {line.text}
         </div>
       );
@@ -175,12 +176,16 @@ function Output({ resource, lines }: { readonly resource: Resource; readonly lin
   );
 }
 
-/** The local time of a line, with its date unless that is today. */
-function LineTime({ time }: { readonly time: string }) {
-  const date = new Date(`${time.slice(0, 19)}Z`);
-  if (Number.isNaN(date.getTime())) return null;
+function secondOf({ time }: LogLine): string {
+  return time.slice(0, 'YYYY-MM-DDThh:mm:ss'.length);
+}
+
+/** With the date, unless that is today. */
+function localTime(utcSecond: string): string {
+  const date = new Date(`${utcSecond}Z`);
+  if (Number.isNaN(date.getTime())) return '';
   const day = date.toDateString() === new Date().toDateString() ? '' : `${date.toLocaleDateString()} `;
-  return <time>{`${day}${timeFormat.format(date)} `}</time>;
+  return `${day}${timeFormat.format(date)}`;
 }
 
 function download(name: string, parts: string[]): void {

@@ -2,6 +2,7 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import { resourceOf, resources, titleOf } from '../api/resources.js';
 import { scope } from '../api/scope.js';
 import { type LiveTable, liveTable } from '../tables/live-table.js';
+import { selectedNamespace } from './namespace-picker.js';
 import { listPath, navigate, objectPath } from './routing.js';
 
 /** The resources whose objects are searched by name. Kind names are searched for all resources. */
@@ -27,6 +28,8 @@ const searched: readonly (readonly [group: string, plural: string])[] = [
   ] as const),
 ];
 const hitsMax = 12;
+/** Each namespace takes a watch for each kind, so a user who is confined to more searches only the selected one. */
+const namespacesMax = 10;
 
 interface Hit {
   readonly kind: string;
@@ -56,7 +59,9 @@ export function Search() {
     return () => removeEventListener('keydown', listen);
   }, []);
 
-  const namespaces = scope.value?.namespaces ?? [''];
+  const own = scope.value?.namespaces ?? [''];
+  const only = own.length > namespacesMax ? selectedNamespace() : undefined;
+  const namespaces = only === undefined ? own : [only];
   const found = searched
     .flatMap(([group, plural]) => resourceOf(group, plural) ?? [])
     .flatMap((resource) => (resource.namespaced ? namespaces : ['']).map((namespace) => liveTable(resource, namespace)));
@@ -67,7 +72,7 @@ export function Search() {
     return () => {
       for (const end of ends) end();
     };
-  }, [isOpen, resources.value, scope.value]);
+  }, [isOpen, resources.value, scope.value, only]);
 
   const hits = isOpen && text !== '' ? hitsOf(text.toLowerCase(), found) : [];
   const open = (hit: Hit | undefined) => {
@@ -90,7 +95,7 @@ export function Search() {
       <input
         ref={input}
         type="search"
-        placeholder="Find anything  /"
+        placeholder={only === undefined ? 'Find anything  /' : `Find in ${only}  /`}
         aria-label="Find anything"
         aria-controls={hits.length > 0 ? 'hits' : undefined}
         value={text}

@@ -19,6 +19,12 @@ test('durations sort by time, whenever their rows arrived', () => {
   assert.equal(names(order), '10s 6s 19s 4m10s 11m <unknown>');
 });
 
+test('an age sorts by the time of creation', () => {
+  const created = (name: string, seconds: number) => row([name], { creationTimestamp: new Date(seconds * 1_000).toISOString() });
+  const rows = [created('old', 0), created('new', 990), created('middle', 700)];
+  assert.equal(names(sorted(rows, [0], false, (one, index) => durationMsOf(columns('Age'), one, index, 1e6))), 'new middle old');
+});
+
 test('ages move on, and the duration of a finished Job does not', () => {
   const all = columns('Status', 'Duration', 'Restarts', 'Last Schedule', 'Age', 'Version');
   const textsOf = (status: string) => {
