@@ -1,20 +1,15 @@
-// @test tier=all cluster=small
+// @test tier=all cluster=small process=dashboard
 
 import assert from 'node:assert/strict';
-import { eventually, feature, fileRequires } from '@flotilla/testing';
+import { eventually, fileRequires } from '@flotilla/testing';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { assertAccessible } from '../harness/accessibility.js';
-import { findBrowser, startBrowser } from '../harness/browser.js';
-import { TestCluster } from '../harness/cluster.js';
-import { recentKubectl } from '../harness/requirements.js';
-import { sharedCluster } from '../harness/shared-cluster.js';
-import { loadToolsImage, toolsImage } from '../harness/tools-image.js';
+import type { TestCluster } from '../harness/cluster.js';
+import { dashboardRequirements, desktop, phone, useDashboardCluster } from '../harness/dashboard.js';
+import { toolsImage } from '../harness/tools-image.js';
 
-const executable = findBrowser();
-const { after, before, test } = fileRequires(sharedCluster, recentKubectl, feature('Chromium', executable !== undefined));
+const { after, before, test } = fileRequires(...dashboardRequirements);
 
-const desktop = { width: 1280, height: 820 };
-const phone = { width: 375, height: 720 };
 const hack = '<img src=x onerror="window.hacked=1">';
 const base64 = (value: string | Buffer) => Buffer.from(value).toString('base64');
 
@@ -24,9 +19,7 @@ let page: Page;
 const complaints: string[] = [];
 
 before(async () => {
-  cluster = await TestCluster.start({ hosts: 'namespaces', controlPlanes: 1, nodes: 1, bare: true, dashboard: true });
-  await loadToolsImage(cluster);
-  browser = await startBrowser(executable!);
+  ({ cluster, browser } = await useDashboardCluster());
   page = await browser.newPage({ viewport: desktop });
   page.setDefaultTimeout(30_000);
   page.on('pageerror', ({ message }) => complaints.push(message));
@@ -34,8 +27,7 @@ before(async () => {
   await page.getByRole('heading', { name: 'Overview' }).waitFor();
 });
 after(async () => {
-  await browser?.close();
-  await cluster?.wipe();
+  await page?.close();
 });
 
 const open = (path: string) => page.goto(new URL(path, page.url()).href);

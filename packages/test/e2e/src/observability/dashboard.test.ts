@@ -563,14 +563,10 @@ describe('the dashboard in a real browser', () => {
       assert.equal((await podPage.reload())?.status(), 403),
     );
     await page.getByRole('button', { name: 'Sign in' }).click();
-    await page
-      .getByLabel('Cluster map')
-      .getByText(/nodes is forbidden/)
-      .first()
-      .waitFor();
-    await page.goto(new URL('/list/core/v1/pods', page.url()).href);
-    await page.getByRole('textbox', { name: 'Namespace' }).fill('default');
-    await page.keyboard.press('Enter');
+    await page.getByLabel('Problems').waitFor();
+    await page.goto(new URL('/list/core/v1/nodes', page.url()).href);
+    await page.getByText('Your account cannot list resource "nodes"').waitFor();
+    await page.getByRole('link', { name: 'Pods', exact: true }).click();
     await page.getByRole('cell').getByRole('link', { name: /^web-/ }).first().waitFor();
     assert.deepEqual(complaints, []);
   });
