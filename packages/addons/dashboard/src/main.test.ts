@@ -113,13 +113,14 @@ test("proxies API requests with the user's credentials, and rejects its own rout
   assert.equal((await fetch(`${url}/sign-in`, post)).status, 413);
 });
 
-test('/findings and /capacity require authentication, and /why returns the same cause as /findings in lines of text', async () => {
+test('the JSON routes require authentication, and /why returns the same cause as /findings in lines of text', async () => {
   cluster.storage.create(kinds.services, 'default', {
     metadata: { name: 'lonely' },
     spec: { selector: { a: 'b' }, ports: [{ port: 80 }] },
   });
   const get = (path: string) => fetch(url + path, { headers: { authorization: 'Bearer mine' } });
-  for (const path of ['/findings', '/capacity']) assert.equal((await fetch(url + path)).status, 401);
+  for (const path of ['/findings', '/capacity', '/scope', '/history/revision?at=1', '/history/changes?at=1'])
+    assert.equal((await fetch(url + path)).status, 401);
   const { findings } = (await (await get('/findings/core/v1/services/default/lonely')).json()) as {
     findings: { cause: string }[];
   };
