@@ -1,7 +1,8 @@
 import { render } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { loadResources, resourceOf, resources } from './api/resources.js';
-import { signOut, token } from './api/session.js';
+import { loadScope, scope } from './api/scope.js';
+import { isRefused, signOut, token } from './api/session.js';
 import { isDenied, usePoll } from './api/use-poll.js';
 import { LabView } from './cluster/lab-view.js';
 import { Overview } from './cluster/overview.js';
@@ -11,12 +12,14 @@ import { selectedTime } from './history/moment.js';
 import { PastObject } from './history/past-object.js';
 import { ObjectView } from './objects/object-view.js';
 import { OpenPort } from './objects/pod-ports.js';
+import { ignoreSecondClick } from './shell/double-click.js';
 import { namespaceQuery } from './shell/namespace-picker.js';
 import { Navigation } from './shell/navigation.js';
 import { currentUrl, Link } from './shell/routing.js';
 import { Search } from './shell/search.js';
-import { SignIn } from './shell/sign-in.js';
+import { SessionNotice, SignIn } from './shell/sign-in.js';
 import { theme, themes } from './shell/theme.js';
+import { UnsavedEdits } from './shell/unsaved-edits.js';
 import { ListView } from './tables/list-view.js';
 import { CreateView } from './yaml/create-view.js';
 
@@ -30,7 +33,7 @@ function App() {
 
   useEffect(() => {
     if (isSignedIn && isConnected)
-      loadResources().then(
+      Promise.all([loadResources(), loadScope()]).then(
         () => setError(undefined),
         (failure: Error) => setError(failure.message),
       );
@@ -57,11 +60,13 @@ function App() {
       </header>
       <Navigation isOpen={isMenuOpen} />
       <main id="main">
-        {!isConnected && (
+        <SessionNotice />
+        {!isConnected && !isRefused.value && (
           <p class="banner" role="alert">
             Disconnected from the cluster. The data shown may be out of date. Reconnecting…
           </p>
         )}
+        <UnsavedEdits />
         {error === undefined ? <View /> : <p class="problem">{error}</p>}
       </main>
     </>
@@ -87,7 +92,7 @@ function ThemeChoice() {
 
 function View() {
   const [, view, group = '', , plural = '', namespace, name = ''] = currentUrl.value.pathname.split('/').map(decodeURIComponent);
-  if (resources.value.length === 0) return <p class="quiet">Loading…</p>;
+  if (resources.value.length === 0 || scope.value === undefined) return <p class="quiet">Loading…</p>;
   if (view === '') return <Overview />;
   if (view === 'create') return <CreateView />;
   if (view === 'raft') return <RaftView />;
@@ -104,5 +109,6 @@ function View() {
   return atMs === undefined ? <ObjectView key={key} {...object} /> : <PastObject key={key} {...object} atMs={atMs} />;
 }
 
+addEventListener('click', ignoreSecondClick, { capture: true });
 const root = document.getElementById('app');
 if (root !== null) render(<App />, root);

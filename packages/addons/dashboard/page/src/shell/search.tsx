@@ -1,6 +1,8 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { type Resource, resourceOf, resources, titleOf } from '../api/resources.js';
-import { liveTable } from '../tables/live-table.js';
+import { resourceOf, resources, titleOf } from '../api/resources.js';
+import { scope } from '../api/scope.js';
+import { type LiveTable, liveTable } from '../tables/live-table.js';
+import { selectedNamespace } from './namespace-picker.js';
 import { listPath, navigate, objectPath } from './routing.js';
 
 /** The resources whose objects are searched by name. Kind names are searched for all resources. */
@@ -26,10 +28,14 @@ const searched: readonly (readonly [group: string, plural: string])[] = [
   ] as const),
 ];
 const hitsMax = 12;
+/** Each namespace takes a watch for each kind, so a user who is confined to more searches only the selected one. */
+const namespacesMax = 10;
 
 interface Hit {
   readonly kind: string;
   readonly label: string;
+  /** An object's namespace, or a kind's API group. */
+  readonly place: string | undefined;
   readonly path: string;
 }
 
@@ -42,8 +48,10 @@ export function Search() {
 
   useEffect(() => {
     const listen = (event: KeyboardEvent) => {
-      const target = event.target as HTMLElement;
-      if (event.key !== '/' || ['INPUT', 'TEXTAREA', 'SELECT'].includes(target.tagName)) return;
+      // For a key in the editor, `event.target` is only the host of its shadow root.
+      const target = event.composedPath()[0] as HTMLElement;
+      const isTyping = target.isContentEditable || ['INPUT', 'TEXTAREA', 'SELECT'].includes(target.tagName);
+      if (event.key !== '/' || isTyping) return;
       event.preventDefault();
       input.current?.focus();
     };
@@ -51,16 +59,20 @@ export function Search() {
     return () => removeEventListener('keydown', listen);
   }, []);
 
-  const found = searched.flatMap(([group, plural]) => resourceOf(group, plural) ?? []);
+  const own = scope.value?.namespaces ?? [''];
+  const only = own.length > namespacesMax ? selectedNamespace() : undefined;
+  const namespaces = only === undefined ? own : [only];
+  const found = searched
+    .flatMap(([group, plural]) => resourceOf(group, plural) ?? [])
+    .flatMap((resource) => (resource.namespaced ? namespaces : ['']).map((namespace) => liveTable(resource, namespace)));
   // Watch the searched resources only while the search is open.
   useEffect(() => {
     if (!isOpen) return undefined;
-    const ends = found.map((resource) => liveTable(resource).use());
+    const ends = found.map((table) => table.use());
     return () => {
       for (const end of ends) end();
     };
-    // `found` is omitted from the dependencies, because it does not change while the search is open.
-  }, [isOpen]);
+  }, [isOpen, resources.value, scope.value, only]);
 
   const hits = isOpen && text !== '' ? hitsOf(text.toLowerCase(), found) : [];
   const open = (hit: Hit | undefined) => {
@@ -83,12 +95,12 @@ export function Search() {
       <input
         ref={input}
         type="search"
-        placeholder="Find anything  /"
+        placeholder={only === undefined ? 'Find anything  /' : `Find in ${only}  /`}
         aria-label="Find anything"
         aria-controls={hits.length > 0 ? 'hits' : undefined}
         value={text}
         onFocus={() => setOpen(true)}
-        onBlur={() => setTimeout(() => setOpen(false), 150)}
+        onBlur={() => setOpen(false)}
         onInput={(event) => {
           setText(event.currentTarget.value);
           setChosen(0);
@@ -96,10 +108,18 @@ export function Search() {
         onKeyDown={onKeyDown}
       />
       {hits.length > 0 && (
-        <div id="hits" role="listbox" aria-label="Search results">
+        // A press must leave the focus in the box: otherwise the results close before the click ends.
+        <div id="hits" role="listbox" aria-label="Search results" onMouseDown={(event) => event.preventDefault()}>
           {hits.map((hit, index) => (
-            <button type="button" role="option" key={hit.path} aria-selected={index === chosen} onClick={() => open(hit)}>
-              <span class="kind">{hit.kind}</span> {hit.label}
+            <button
+              type="button"
+              role="option"
+              tabIndex={-1}
+              key={hit.path}
+              aria-selected={index === chosen}
+              onClick={() => open(hit)}
+            >
+              <span class="kind">{hit.kind}</span> {hit.label} <span class="kind">{hit.place}</span>
             </button>
           ))}
         </div>
@@ -108,16 +128,23 @@ export function Search() {
   );
 }
 
-function hitsOf(text: string, kinds: readonly Resource[]): readonly Hit[] {
+function hitsOf(text: string, tables: readonly LiveTable[]): readonly Hit[] {
   const ofKinds = resources.value
     .filter(({ plural, shortNames }) => plural.includes(text) || shortNames.includes(text))
-    .map((resource) => ({ kind: 'kind', label: titleOf(resource), path: listPath(resource) }));
-  const ofNames = kinds.flatMap((resource) => {
-    const table = liveTable(resource);
+    .map((resource) => ({ kind: 'kind', label: titleOf(resource), place: resource.group, path: listPath(resource) }));
+  const ofNames = tables.flatMap((table) => {
+    const { resource } = table;
     void table.version.value;
     return [...table.rows.values()].flatMap(({ object: { metadata } }) =>
       metadata.name.includes(text)
-        ? [{ kind: resource.kind, label: metadata.name, path: objectPath(resource, metadata.namespace, metadata.name) }]
+        ? [
+            {
+              kind: resource.kind,
+              label: metadata.name,
+              place: metadata.namespace,
+              path: objectPath(resource, metadata.namespace, metadata.name),
+            },
+          ]
         : [],
     );
   });

@@ -22,6 +22,8 @@ export class LiveTable implements ShownTable {
   readonly version = signal(0);
   readonly error = signal<string | undefined>(undefined);
   readonly loaded = signal(false);
+  /** Whether `error` is a denial. */
+  isForbidden = false;
   columns: readonly Column[] = [];
   readonly rows = new Map<string, Row>();
   #users = 0;
@@ -61,6 +63,7 @@ export class LiveTable implements ShownTable {
     this.#socket?.close();
     this.#revision = '';
     this.#failures = 0;
+    this.isForbidden = false;
     this.rows.clear();
     this.loaded.value = false;
     this.error.value = undefined;
@@ -71,10 +74,13 @@ export class LiveTable implements ShownTable {
     while (!signal.aborted) {
       try {
         if (this.#revision === '') await this.#list(signal);
-        await this.#watch(signal);
-        this.#failures = 0;
+        if (this.resource.verbs.includes('watch')) {
+          await this.#watch(signal);
+          this.#failures = 0;
+        } else this.#revision = ''; // It is listed again instead, at growing intervals.
       } catch (error) {
         if (signal.aborted) return;
+        this.isForbidden = error instanceof ApiError && error.code === 403;
         this.error.value = error instanceof Error ? error.message : String(error);
         // Stop, because a retry would fail in the same way.
         if (error instanceof ApiError && [401, 403, 404].includes(error.code)) return;
@@ -144,7 +150,7 @@ export class LiveTable implements ShownTable {
       const { uid, resourceVersion } = row.object.metadata;
       if (resourceVersion !== undefined) this.#revision = resourceVersion;
       if (type === 'DELETED') this.rows.delete(uid);
-      else if (type !== 'BOOKMARK') this.#set(row);
+      else if (type !== 'BOOKMARK') this.#set({ ...row, receivedMs: Date.now() });
     }
     if (type !== 'BOOKMARK') this.#changed();
   }
