@@ -1,5 +1,5 @@
 import type { Clock, Logger } from '@flotilla/base';
-import { authorityOf, type Endpoint } from './forward/backend.js';
+import { authorityOf } from './forward/backend.js';
 import { clientAddress } from './forward/client-address.js';
 import type { Exchange, Transfer } from './forward/exchange.js';
 import { hostOf, schemeOf } from './forward/headers.js';
@@ -7,9 +7,7 @@ import { loggedTextMax } from './limits.js';
 import type { Owner } from './routing/rule.js';
 
 /** One request in the access log. It is started early, because a closed connection has no address. */
-export class AccessRecord implements Transfer {
-  endpoint?: Endpoint;
-  responseBytes = 0;
+export class AccessRecord {
   readonly #exchange: Exchange;
   readonly #fields: object;
   readonly #clock: Clock;
@@ -22,8 +20,7 @@ export class AccessRecord implements Transfer {
     this.#startMs = clock.monotonicMs();
   }
 
-  write(log: Logger, owner: Owner | undefined, failure: string | undefined): void {
-    const { endpoint, responseBytes } = this;
+  write(log: Logger, owner: Owner | undefined, { endpoint, responseBytes }: Transfer, failure: string | undefined): void {
     const outcome = {
       status: this.#exchange.response.statusCode,
       responseBytes,

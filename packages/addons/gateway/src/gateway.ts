@@ -22,8 +22,9 @@ import { locationOf, type Redirect } from './forward/redirect.js';
 import { normalizeTarget } from './forward/request-target.js';
 import { clearHeaders, writeText } from './forward/write-head.js';
 import type { MatchedRule, Router } from './router.js';
-import type { EntryPoint, Owner } from './routing/rule.js';
+import type { EntryPoint } from './routing/rule.js';
 import type { SettingValues } from './settings.js';
+import type { Traffic } from './traffic/traffic.js';
 
 export interface GatewayDeps extends AccessDeps {
   readonly dialer: Dialer;
@@ -31,11 +32,7 @@ export interface GatewayDeps extends AccessDeps {
   readonly challenges: AcmeChallenges;
   readonly settings: { readonly values: SettingValues };
   readonly clients: ClientLookup;
-  /**
-   * Records the status code of each request.
-   * @param owner undefined if no rule matched
-   */
-  counted(owner: Owner | undefined, code: number): void;
+  readonly traffic: Pick<Traffic, 'record'>;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -67,6 +64,8 @@ export class Gateway {
   async serve(exchange: Exchange, entry: EntryPoint): Promise<void> {
     const { request, response } = exchange;
     const { router, clients, settings, clock, log } = this.#deps;
+    const startMs = clock.monotonicMs();
+    const transfer: Transfer = { responseBytes: 0 };
     let record: AccessRecord | undefined;
     let found: MatchedRule | undefined;
     let hsts: HttpRewrite | undefined;
@@ -99,7 +98,7 @@ export class Gateway {
         const granted = identity && (await this.#authenticate(request, found, identity));
         const change = joinRewrites(granted, cors && { request: [], response: cors });
         const redirect = redirectOf(request, found);
-        if (redirect === undefined) await this.#forward(exchange, found, { hsts, added: change }, record);
+        if (redirect === undefined) await this.#forward(exchange, found, { hsts, added: change }, transfer);
         else response.writeHead(redirect.code, ownHeaders(['location', redirect.location], hsts, change?.response)).end();
       }
     } catch (error) {
@@ -108,8 +107,9 @@ export class Gateway {
 
     if (release !== undefined && response.statusCode === 101 && !request.socket.destroyed) request.socket.once('close', release);
     else release?.();
-    this.#deps.counted(found?.rule.owner, response.statusCode);
-    if (found?.rule.action.isLogged !== false) record?.write(log, found?.rule.owner, failure);
+    const seconds = ((transfer.respondedMs ?? clock.monotonicMs()) - startMs) / 1_000;
+    this.#deps.traffic.record(found?.rule.owner, exchange, seconds, transfer);
+    if (found?.rule.action.isLogged !== false) record?.write(log, found?.rule.owner, transfer, failure);
   }
 
   close(): void {
@@ -155,7 +155,7 @@ export class Gateway {
     { request, response, isUpgrade = false }: Exchange,
     found: MatchedRule,
     { hsts, added }: Readonly<Record<'hsts' | 'added', HttpRewrite | undefined>>,
-    transfer?: Transfer,
+    transfer: Transfer,
   ): Promise<void> {
     const { mirrors, timeoutMs, affinity, proxy: options } = found.rule.action;
     const { backend, url, change: own } = this.#deps.router.next(found, request);

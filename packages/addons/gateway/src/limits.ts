@@ -142,3 +142,16 @@ export const untypedSecretsPerNamespaceMax = 50;
 
 /** Bounds the cache of which hosts have a certificate, because clients choose the names below a wildcard. */
 export const certifiedHostsMax = 10_000;
+
+/** How many status codes of one site get a series. Further ones count by their class, such as `5xx`. */
+export const statusCodesMax = 32;
+/** How long a site's new figures wait for the next write, unless it fails. */
+export const trafficWriteMs = 60_000;
+/** How many sites' figures one gateway writes after a period, and how long one write may take. The others wait their turn. */
+export const trafficWrites = { max: 30, timeoutMs: 5_000 } as const;
+/** How many URLs with a server error are remembered for each site, and for how long: a scanner may return. */
+export const failedUrls = { max: 256, keptMs: 10 * 60_000 } as const;
+/** Errors of this many clients in one period are not a scanner's. */
+export const visitorsMin = 3;
+/** How many of the backends that gave errors are published. */
+export const failingAddressesMax = 4;

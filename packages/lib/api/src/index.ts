@@ -147,11 +147,20 @@ export {
   type VolumeMove,
 } from './conventions/operations.js';
 export { networkPods, proxyIdentity } from './conventions/proxy-identity.js';
-export { recordedImages, releaseImagesAnnotation, releaseRecordLabel } from './conventions/release-records.js';
+export { applicationMarkOf, recordedImages, releaseImagesAnnotation, releaseRecordLabel } from './conventions/release-records.js';
 export { removedSwitches, switchReplacement } from './conventions/removed-switches.js';
 export { rootCaConfigMapName } from './conventions/root-ca.js';
 export { currentCertificateAnnotation, reservedNameReason } from './conventions/serving-request.js';
 export { type SettingsReport, settingsAnnotations, settingsReportOf } from './conventions/settings.js';
+export {
+  encodeTraffic,
+  isFailingPeriod,
+  siteTraffic,
+  sumOfPeriods,
+  type TrafficPeriod,
+  type TrafficReport,
+  trafficIn,
+} from './conventions/site-traffic.js';
 export { storeLearnersAnnotation, storeLearnersOf } from './conventions/store-learners.js';
 export { isSuspendedUser, suspendedAnnotation, usersNamespace } from './conventions/users.js';
 export { rejectedCertificateEvent, webhookHost } from './conventions/webhook-events.js';

@@ -33,9 +33,11 @@ export interface Exchange {
   readonly transfer?: Transfer | undefined;
 }
 
-/** What forwarding records for the access log. */
+/** What forwarding records for the access log and the metrics. */
 export interface Transfer {
   endpoint?: Endpoint;
+  /** The monotonic time at which the backend's response began. */
+  respondedMs?: number;
   responseBytes: number;
 }
 

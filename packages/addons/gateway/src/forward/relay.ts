@@ -81,7 +81,8 @@ export class Relay {
    */
   headers(code: number, headers: IncomingHttpHeaders, lastPart: LastPart, reason?: string): void {
     this.#monitor?.responded();
-    const { request, response, change } = this.exchange;
+    const { request, response, change, transfer } = this.exchange;
+    if (transfer !== undefined) transfer.respondedMs = this.#clock.monotonicMs();
     const isHttp2 = request.httpVersionMajor === 2;
     try {
       writeHead(response, { code, reason, list: responseHeaders(headers, change), lastPart });

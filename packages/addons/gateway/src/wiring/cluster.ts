@@ -87,7 +87,7 @@ export async function watchCluster(options: Options, context: DaemonContext) {
     if (looksUpClients()) accessWatches.watchNodes();
   });
   const watches = { ingresses, classes, secrets, services, slices, settings, shared, gatewayKinds, accessWatches };
-  return { ...watches, client, factory, optional, events, recorder, looksUpClients, clock, log, signal };
+  return { ...watches, client, factory, optional, events, recorder, looksUpClients, clock, random, log, signal };
 }
 
 export function onAnyChange(listener: (object: Persisted) => void) {

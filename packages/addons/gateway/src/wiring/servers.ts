@@ -1,5 +1,5 @@
+import { resourceTypes } from '@flotilla/api';
 import { type Metrics, reloadingTls } from '@flotilla/process';
-import { Counter } from 'prom-client';
 import { ClientCertificates } from '../access/client-certificates.js';
 import { HttpsRedirects } from '../access/https-redirects.js';
 import { Passwords } from '../access/passwords.js';
@@ -14,8 +14,9 @@ import type { Options } from '../options.js';
 import { Router } from '../router.js';
 import type { Backends } from '../routing/backends.js';
 import { watchReadyAddresses, watchUnreadyAddresses } from '../routing/ready-addresses.js';
-import { isSharedEntry, type Owner, sharedEntries } from '../routing/rule.js';
+import { isSharedEntry, sharedEntries } from '../routing/rule.js';
 import { defaultCertificate, type StopServer, startServer } from '../servers.js';
+import { Traffic } from '../traffic/traffic.js';
 import type { Cluster } from './cluster.js';
 import type { Routes } from './routes.js';
 
@@ -51,6 +52,17 @@ export function createServers(options: Options, { cluster, backends, routes, met
     httpsPortFor: httpsPorts(options, shared),
   });
   events.on('configurationUpdated', httpsRedirects.clearCache).on('namedSecretChanged', httpsRedirects.clearCache);
+  const traffic = new Traffic({
+    events: client.resource(resourceTypes.events),
+    registry: metrics.registry,
+    existingUids() {
+      const { HTTPRoute, GRPCRoute } = cluster.gatewayKinds.routes;
+      return new Set([...cluster.ingresses.list(), ...HTTPRoute.list(), ...GRPCRoute.list()].map(({ metadata }) => metadata.uid));
+    },
+    clock,
+    random: cluster.random,
+    log,
+  });
   const gateway = new Gateway({
     dialer,
     challenges: new AcmeChallenges(client),
@@ -61,7 +73,7 @@ export function createServers(options: Options, { cluster, backends, routes, met
     passwords,
     isNodeAddress: accessWatches.isNodeAddress,
     httpsRedirects,
-    counted: requestCounter(metrics),
+    traffic,
     clock,
     log,
   });
@@ -102,21 +114,9 @@ export function createServers(options: Options, { cluster, backends, routes, met
     async close() {
       fallback?.tls.close();
       await Promise.all([ownAddresses.close(), ...stops.map((stop) => stop())]);
+      traffic.close();
       gateway.close();
       dialer.close();
     },
-  };
-}
-
-function requestCounter({ registry }: Metrics): (owner: Owner | undefined, code: number) => void {
-  const requests = new Counter({
-    name: 'flotilla_gateway_requests_total',
-    help: 'Requests by Ingress or route, and status code',
-    labelNames: ['ingress', 'route', 'code'],
-    registers: [registry],
-  });
-  return (owner, code) => {
-    const name = owner === undefined ? '' : `${owner.namespace}/${owner.name}`;
-    requests.inc(owner === undefined || owner.kind === 'Ingress' ? { ingress: name, code } : { route: name, code });
   };
 }

@@ -13,3 +13,12 @@ export function recordedImages({ kind, metadata }: KubernetesObject): readonly s
   const names = metadata.annotations?.[releaseImagesAnnotation]?.split(' ') ?? [];
   return names.filter((name) => name !== '').map(qualifiedImageName);
 }
+
+/** The application that `flotilla deploy` has released an object with. */
+export function applicationMarkOf({
+  metadata,
+}: KubernetesObject): { readonly namespace: string; readonly name: string } | undefined {
+  const mark = metadata.annotations?.['flotilla.local/application'] ?? '';
+  const [, namespace, name] = /^([a-z0-9][a-z0-9-]*)\/([a-z0-9.-]{1,63})$/.exec(mark) ?? [];
+  return namespace === undefined || name === undefined ? undefined : { namespace, name };
+}
