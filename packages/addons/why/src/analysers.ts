@@ -29,6 +29,7 @@ import { analyseResourceClaim } from './kinds/resource-claim.js';
 import { analyseRoute, routeTypes } from './kinds/route.js';
 import { analyseService } from './kinds/service.js';
 import { analyseDaemonSet, analyseDeployment, analyseReplicated } from './kinds/workload.js';
+import { siteErrorProblems } from './sites/site-errors.js';
 import type { View } from './view.js';
 import { controllerOf } from './workloads.js';
 
@@ -113,6 +114,7 @@ export function analyseCluster(view: View, namespace?: string): readonly Finding
       : [];
   return group([
     ...shared,
+    ...siteErrorProblems(view, namespace),
     ...analysers
       .filter(({ type }) => namespace === undefined || type.namespaced)
       .flatMap(({ type }) =>

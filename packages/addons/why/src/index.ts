@@ -27,6 +27,6 @@ export const explainedKinds: readonly string[] = analysers.map(({ type }) => typ
  * @throws StatusError or ConnectionError if the API server fails
  */
 export async function why(client: ApiClient, type: ResourceNames, object: Persisted<KubernetesObject>): Promise<ReportOutput> {
-  return renderReport(await diagnose(client, type, object, { placement: 'unschedulable' }));
+  return renderReport(await diagnose(client, type, object, { placement: 'unschedulable', includesTraffic: true }));
 }
 export { correctedMemoryLimit } from './pods/memory-unit.js';

@@ -85,3 +85,13 @@ export const firstStartSeconds = 2 * slowSettlingSeconds;
 export const hungVolumeSeconds = 420;
 /** How long to wait until a node has stored the log of a pod that has just been deleted. */
 export const endedLogWatch = { polls: 10, intervalMs: 300 } as const;
+/** What makes server errors a problem: this many, in this many periods, of which the last began at most so long ago. */
+export const siteErrors = { errorsMin: 10, periodsMin: 3, recentSeconds: 300 } as const;
+/** Errors have ended once so many more would have been expected. By chance, that happens in under 1 % of cases. */
+export const missedErrorsMax = 5;
+/** How long after a release its errors may begin. Its Jobs run before its pods start. */
+export const releaseEffectSeconds = 600;
+/** How long a gateway may still use a pod after its replacement is ready. */
+export const endpointDelaySeconds = 2;
+/** Of how many pods of a failing site the logs are read. */
+export const sitePodsMax = 2;

@@ -13,6 +13,7 @@ import type { Backend } from './kinds/backend.js';
 import { type NodePlacement, placementOf } from './placement.js';
 import { withLoopbackPorts } from './pods/loopback.js';
 import { spreadWarnings } from './replica-spread.js';
+import { siteErrorsOf } from './sites/site-errors.js';
 import { Snapshot, type SnapshotOptions } from './snapshot.js';
 import { taintWarnings } from './tainted-nodes.js';
 import { count } from './text.js';
@@ -44,6 +45,8 @@ interface ClusterOptions {
 export interface ObjectOptions extends Pick<SnapshotOptions, 'openPorts' | 'filterLog'> {
   /** When to add the scheduler's result per node for a pod. Default: never. */
   readonly placement?: 'always' | 'unschedulable' | 'never';
+  /** Also reports the server errors that visitors have got. They are left out by default, because a release may just have ended them. */
+  readonly includesTraffic?: boolean;
 }
 
 const placementReasons: readonly string[] = ['Unschedulable', 'RequestTooLarge', 'NoDevices', 'NodeSelectorMismatch'];
@@ -58,7 +61,13 @@ export async function diagnose(
   const object = { ...read, apiVersion: apiVersionOf(type), kind: type.kind };
   const snapshot = new Snapshot(client, options);
   const analysis = await snapshot.settle((view) => withLoopbackPorts(view, object, analyseObject(view, type, object)));
-  const report = { object: refOf(object), ...analysis, skipped: [...snapshot.skipped] };
+  const errors = options.includesTraffic ? await snapshot.settle((view) => siteErrorsOf(view, object)) : [];
+  const report = {
+    object: refOf(object),
+    ...analysis,
+    findings: [...analysis.findings, ...errors],
+    skipped: [...snapshot.skipped],
+  };
   const isRelevant = analysis.findings.some(({ reason }) => placementReasons.includes(reason));
   const isWanted = options.placement === 'always' || (options.placement === 'unschedulable' && isRelevant);
   if (!isWanted || type.group !== '' || type.plural !== 'pods') return report;

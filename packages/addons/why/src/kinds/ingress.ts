@@ -3,16 +3,21 @@ import { type Analysis, type Finding, finding, isProblem, refInSameNamespace } f
 import { count, flag, kubectl, listText, patchCommand } from '../text.js';
 import { lastWarning, namesOf, type View } from '../view.js';
 import { awaitsAcme, unrecordedOrder } from './awaited-order.js';
-import { followBackend } from './backend.js';
+import { type Backend, followBackend } from './backend.js';
 import { certificateProblems } from './certificate.js';
 import { gatewayRejection, hostUsers } from './gateway-events.js';
 
+export function ingressBackends({ metadata: { namespace = '' }, spec }: Persisted<Ingress>): readonly Backend[] {
+  const { rules = [], defaultBackend } = spec ?? {};
+  return [defaultBackend, ...rules.flatMap(({ http }) => http?.paths ?? []).map(({ backend }) => backend)]
+    .flatMap((backend) => backend?.service ?? [])
+    .map(({ name, port }) => ({ namespace, name, port: port?.number ?? port?.name }));
+}
+
 export function analyseIngress(view: View, ingress: Persisted<Ingress>): Analysis {
   const { name, namespace = '' } = ingress.metadata;
-  const { rules = [], defaultBackend, tls = [] } = ingress.spec ?? {};
-  const services = [defaultBackend, ...rules.flatMap(({ http }) => http?.paths ?? []).map(({ backend }) => backend)].flatMap(
-    (backend) => backend?.service ?? [],
-  );
+  const { tls = [] } = ingress.spec ?? {};
+  const services = ingressBackends(ingress);
   const secretNames = tls.flatMap(({ secretName }) => secretName || []);
   const certificates = secretNames.flatMap((secretName) => tlsSecretProblems(view, ingress, secretName));
   // The gateway also warns of a Secret that is being issued. If it restarts before the Secret appears, it never takes that back.
@@ -23,9 +28,7 @@ export function analyseIngress(view: View, ingress: Persisted<Ingress>): Analysi
         certificates.some(({ reason, chain }) => reason === 'CertificateNotIssued' && chain.at(-1)?.name === secretName),
     )
     .map((secretName) => `secret "${namespace}/${secretName}" not found`);
-  const backends = services.flatMap((service) =>
-    followBackend(view, ingress, { namespace, name: service.name, port: service.port?.number ?? service.port?.name }),
-  );
+  const backends = services.flatMap((service) => followBackend(view, ingress, service));
   const findings = [...wrongClass(view, ingress), ...backends, ...certificates];
   return {
     summary: `Ingress ${name} has ${count(services.length, 'backend')}.${whereServed(ingress)}${hostUsers(view, ingress)}`,

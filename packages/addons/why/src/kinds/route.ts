@@ -2,7 +2,7 @@ import type { KubernetesObject, Persisted, ResourceType } from '@flotilla/api';
 import { type Analysis, type Finding, finding, isProblem } from '../finding.js';
 import { count, didYouMean } from '../text.js';
 import { type Condition, conditionOf, namesOf, type View } from '../view.js';
-import { followBackend } from './backend.js';
+import { type Backend, followBackend } from './backend.js';
 import { fixFor } from './gateway.js';
 import { gatewayRejection, hostUsers } from './gateway-events.js';
 import { gatewayApi as api, gatewayClasses, gateways, listenerSets } from './gateway-types.js';
@@ -27,16 +27,19 @@ export const routeTypes: readonly ResourceType<Route>[] = ['HTTPRoute', 'GRPCRou
 );
 const apiVersion = `${api.group}/${api.version}`;
 
-export function analyseRoute(view: View, route: Persisted<Route>): Analysis {
-  const { name, namespace = '' } = route.metadata;
-  const backends = (route.spec?.rules ?? [])
+export function routeBackends({ metadata, spec }: Persisted<Route>): readonly Backend[] {
+  return (spec?.rules ?? [])
     .flatMap(({ backendRefs = [] }) => backendRefs)
-    .filter(({ kind = 'Service' }) => kind === 'Service');
+    .filter(({ kind = 'Service' }) => kind === 'Service')
+    .map(({ namespace = metadata.namespace ?? '', name, port }) => ({ namespace, name, port }));
+}
+
+export function analyseRoute(view: View, route: Persisted<Route>): Analysis {
+  const { name } = route.metadata;
+  const backends = routeBackends(route);
   const findings = [
     ...(route.spec?.parentRefs ?? []).flatMap((parent) => missingParent(view, route, parent)),
-    ...backends.flatMap((backend) =>
-      followBackend(view, route, { namespace: backend.namespace ?? namespace, name: backend.name, port: backend.port }),
-    ),
+    ...backends.flatMap((backend) => followBackend(view, route, backend)),
   ];
 
   const rejections = (route.status?.parents ?? []).flatMap((status) =>

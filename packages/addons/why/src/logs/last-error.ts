@@ -108,7 +108,7 @@ function lastWords(entries: readonly Entry[]): readonly Entry[] {
   return isRemarkable ? [last, ...epilogue.filter(isFailureSummary).slice(0, 1)] : epilogue.slice(0, 1);
 }
 
-function quoteOf(entry: Entry): string {
+export function quoteOf(entry: Entry): string {
   const [root = '', wrapper] = entry.causes.toReversed();
   const isShort = (exceptionMessage(root) ?? root).length < shortCauseLength;
   const causes = isShort && wrapper !== undefined ? [wrapper, root] : entry.causes.slice(-1);

@@ -86,7 +86,7 @@ async function reportOn(client: ApiClient, object: string | undefined, flags: Fl
   const namespace = flags.namespace ?? client.defaultNamespace;
   if (flags.to !== undefined) return reportOnConnection(client, namespace, name, flags.to);
   const found: Persisted = await client.resource(type).get(name, type.namespaced ? { namespace } : {});
-  return diagnose(client, type, found, { placement: flags.scores ? 'always' : 'unschedulable' });
+  return diagnose(client, type, found, { placement: flags.scores ? 'always' : 'unschedulable', includesTraffic: true });
 }
 
 async function reportOnCluster(client: ApiClient, flags: Flags): Promise<Report> {
