@@ -23,6 +23,7 @@ export async function findings(
   const object = await client.resource(type).get(name, { namespace });
   return diagnose(client, { ...type, kind: object.kind ?? plural }, object, {
     openPorts,
+    includesTraffic: true,
     placement: withPlacement ? 'always' : 'never',
   });
 }

@@ -4,6 +4,7 @@ import { endSession } from '@flotilla/client/sign-in-link';
 import { diagnoseCluster } from '@flotilla/why';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { ApiClients } from './api-clients.js';
+import { applicationRoutes } from './applications/routes.js';
 import { capacity } from './capacity.js';
 import { type ExplainPath, explain } from './explain.js';
 import { type FindingsPath, findings } from './findings.js';
@@ -81,6 +82,7 @@ function userRoutes(app: FastifyInstance, { clients, podPages, clusterName, stor
   app.get('/raft/members', (request) => raftMembers(storeUrls, user(request)));
 
   const openPorts = new Set<string>();
+  applicationRoutes(app, user, openPorts);
   app.get<{ Params: ExplainPath }>('/why/:plural/:namespace/:name', (request) => explain(request.params, user(request)));
   app.get('/findings', (request) => diagnoseCluster(user(request), { openPorts }));
   app.get<{ Params: FindingsPath; Querystring: { placement?: string } }>(

@@ -4,6 +4,7 @@ export { type ListedRelease, listReleases } from './list-releases.js';
 export { podSpecOf } from './objects.js';
 export type { EnvSecret, Input } from './plan/targets.js';
 export { checkApplicationName, toApplicationName } from './record/application.js';
+export { History } from './record/history.js';
 export { release } from './release.js';
 export { removeApplication } from './remove-application.js';
 export { restart } from './restart.js';

@@ -3,6 +3,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { loadResources, resourceOf, resources } from './api/resources.js';
 import { signOut, token } from './api/session.js';
 import { isDenied, usePoll } from './api/use-poll.js';
+import { Applications } from './applications/application-list.js';
 import { LabView } from './cluster/lab-view.js';
 import { Overview } from './cluster/overview.js';
 import { RaftView } from './cluster/raft-view.js';
@@ -90,6 +91,7 @@ function View() {
   if (resources.value.length === 0) return <p class="quiet">Loading…</p>;
   if (view === '') return <Overview />;
   if (view === 'create') return <CreateView />;
+  if (view === 'applications') return <Applications />;
   if (view === 'raft') return <RaftView />;
   if (view === 'changes') return <ChangesView />;
   if (view === 'lab') return <LabView />;

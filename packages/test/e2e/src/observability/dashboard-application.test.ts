@@ -9,6 +9,7 @@ import { TestCluster } from '../harness/cluster.js';
 import { recentKubectl } from '../harness/requirements.js';
 import { sharedCluster } from '../harness/shared-cluster.js';
 import { loadToolsImage, toolsImage } from '../harness/tools-image.js';
+import { testApplicationPage } from './application-page.js';
 
 const executable = findBrowser();
 const { after, before, test } = fileRequires(sharedCluster, recentKubectl, feature('Chromium', executable !== undefined));
@@ -263,3 +264,5 @@ test('a user is told what they may not read or change', async () => {
     .waitFor();
   assert.deepEqual([await page.evaluate('window.hacked'), complaints], [undefined, []]);
 });
+
+testApplicationPage(test, () => ({ cluster, browser, url: page.url() }));

@@ -87,7 +87,7 @@ function ReportView({ report, error }: { readonly report: Report | undefined; re
   );
 }
 
-function FindingCard({ finding: { reason, cause, chain, affected, evidence, fix } }: { readonly finding: Finding }) {
+export function FindingCard({ finding: { reason, cause, chain, affected, evidence, fix } }: { readonly finding: Finding }) {
   const others = affected.filter((ref) => !chain.some(({ kind, name }) => kind === ref.kind && name === ref.name));
   const isMissing = /^Missing(?!Key|Request|ServicePort)/.test(reason) && chain.length > 1;
   return (

@@ -53,6 +53,9 @@ export function Navigation({ isOpen }: { readonly isOpen: boolean }) {
       <Link to="/" current={currentUrl.value.pathname === '/'}>
         Overview
       </Link>
+      <Link to={`/applications${namespaceQuery()}`} current={currentUrl.value.pathname.startsWith('/applications')}>
+        Applications
+      </Link>
       <Link to="/changes" current={currentUrl.value.pathname === '/changes'}>
         Changes
       </Link>
