@@ -4,6 +4,7 @@ import { endSession } from '@flotilla/client/sign-in-link';
 import { diagnoseCluster } from '@flotilla/why';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { ApiClients } from './api-clients.js';
+import { applicationRoutes } from './applications/routes.js';
 import { capacity } from './capacity.js';
 import { type ExplainPath, explain } from './explain.js';
 import { type FindingsPath, findings } from './findings.js';
@@ -88,6 +89,7 @@ function userRoutes(
   app.get('/raft/members', (request) => raftMembers(storeUrls, user(request)));
 
   const openPorts = new Set<string>();
+  applicationRoutes(app, user, openPorts);
   app.get<{ Params: ExplainPath }>('/why/:plural/:namespace/:name', (request) => explain(request.params, user(request)));
   app.get<{ Querystring: { namespace?: string } }>(
     '/findings',

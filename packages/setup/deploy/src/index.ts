@@ -20,6 +20,7 @@ export { podSpecOf } from './objects.js';
 export type { EnvSecret, Input } from './plan/targets.js';
 export { checkApplicationName, toApplicationName } from './record/application.js';
 export { noRecordText } from './record/find-application.js';
+export { History } from './record/history.js';
 export { type ReleaseOptions, release } from './release.js';
 export { removeApplication } from './remove-application.js';
 export { restart } from './restart.js';

@@ -7,6 +7,7 @@ import { assertAccessible } from '../harness/accessibility.js';
 import type { TestCluster } from '../harness/cluster.js';
 import { dashboardRequirements, desktop, phone, useDashboardCluster } from '../harness/dashboard.js';
 import { toolsImage } from '../harness/tools-image.js';
+import { testApplicationPage } from './application-page.js';
 
 const { after, before, test } = fileRequires(...dashboardRequirements);
 
@@ -255,3 +256,5 @@ test('a user is told what they may not read or change', async () => {
     .waitFor();
   assert.deepEqual([await page.evaluate('window.hacked'), complaints], [undefined, []]);
 });
+
+testApplicationPage(test, () => ({ cluster, browser, url: page.url() }));
