@@ -71,6 +71,7 @@ export {
   ProgramError,
   ProgramFailed,
   ProgramNotStarted,
+  type ProgramOutput,
   ProgramTimedOut,
 } from './programs/program-error.js';
 export { runProgram, runProgramSync } from './programs/run-program.js';

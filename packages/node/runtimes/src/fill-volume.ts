@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { lstat, mkdir, opendir, readdir, rename } from 'node:fs/promises';
 import { ignoreCodes } from '@flotilla/base';
-import { runProgram } from './builtin/run-program.js';
+import { runHostTool } from './builtin/host-tools.js';
 import { TreeCopy } from './pinned/copy-tree.js';
 import { PinnedPath } from './pinned/pinned-path.js';
 import { removeEntry } from './pinned/walk-tree.js';
@@ -72,7 +72,7 @@ async function writeCompleteCopy(volume: PinnedPath, source: string, copy: TreeC
     await (await volume.directory(name)).use(async (draft) => {
       await copy.copyEntries(Buffer.from(source), draft);
       // After a power loss, a copy that is called complete must not have empty files.
-      await runProgram(['sync', '--file-system', '/proc/self/fd/3'], { descriptors: [draft.descriptor] });
+      await runHostTool(['sync', '--file-system', '/proc/self/fd/3'], { descriptors: [draft.descriptor] });
     });
     await rename(volume.at(name), volume.at(completeName));
   } catch (error) {

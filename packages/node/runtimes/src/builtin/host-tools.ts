@@ -4,6 +4,7 @@ import { failureDetail, noTimeout, runProgram } from '@flotilla/system';
 import { programTimeoutMs } from '../limits.js';
 import { RuntimeError } from '../runtime.js';
 import { defaultPath } from './oci/container-spec.js';
+import { isSystemFault } from './system-fault.js';
 
 interface ProgramOptions {
   readonly input?: string;
@@ -28,13 +29,14 @@ export function findPrograms(name: string): readonly string[] {
 
 /**
  * @returns its standard output
- * @throws RuntimeError with its standard error
+ * @throws RuntimeError with its standard error, or the system's error if it has run out of something
  */
 export async function runHostTool(command: readonly string[], options: ProgramOptions = {}): Promise<string> {
   const timeoutMs = options.signal === undefined ? programTimeoutMs : noTimeout;
   try {
     return (await runProgram(command, { cwd: '/', env: programEnvironment(), timeoutMs, ...options })).stdout;
   } catch (error) {
+    if (isSystemFault(error)) throw error;
     throw new RuntimeError(`${basename(command[0] ?? '')} failed: ${failureDetail(error)}`);
   }
 }
