@@ -47,7 +47,7 @@ export async function applySchedule(plane: ControlPlane, request: ScheduleReques
 
   const { repository, recreates } = request;
   const { isNew } = await openForBackups(plane, repository, reporter, { recreates });
-  return exclusively(plane, reporter, () => replaceSchedules(plane, request, isNew, reporter));
+  return exclusively(plane, reporter, (signal) => replaceSchedules(plane, request, isNew, reporter, signal));
 }
 
 /** @param isNew whether the repository has just been created, and so needs a backup even if the schedule is unchanged */
@@ -56,6 +56,7 @@ async function replaceSchedules(
   request: ScheduleRequest,
   isNew: boolean,
   reporter: Reporter,
+  lock: AbortSignal,
 ): Promise<AppliedSchedule> {
   const { repository } = request;
   const schedules = new SharedSchedules(plane);
@@ -67,6 +68,7 @@ async function replaceSchedules(
   const isSame = previous !== undefined && !isNew && isDeepStrictEqual(previous.settings, settings);
   const unchanged = isSame && (await isAvailable(plane, previous.owner)) ? previous : undefined;
 
+  lock.throwIfAborted();
   if (unchanged === undefined) {
     await writeStatus(plane, plane.host, { overdueAfter: timeText(plane.client.clock.wallMs() + settings.everyMs) });
     await write(plane, schedules, plane.host, settings, reporter);
@@ -77,6 +79,7 @@ async function replaceSchedules(
   }
 
   const owner = unchanged?.owner ?? plane.host;
+  lock.throwIfAborted();
   for (const other of replaced) if (other.owner !== owner) await write(plane, schedules, other.owner, undefined, reporter);
   await publish(plane, schedules, 'delete');
   return { settings, unchanged, others: (await ownersIn(schedules)).filter((other) => other !== owner) };

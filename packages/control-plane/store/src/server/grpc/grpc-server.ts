@@ -49,7 +49,7 @@ export function createGrpcServer(service: ClientService, clock: Clock, log: Logg
 }
 
 class Server implements GrpcServer {
-  readonly #shared: Omit<CallContext, 'commonName' | 'incomplete'>;
+  readonly #shared: Omit<CallContext, 'commonName' | 'incomplete' | 'running'>;
   readonly #methods: Methods;
   readonly #connections = new Map<Socket, ServerHttp2Session>();
   #closing = false;
@@ -68,7 +68,7 @@ class Server implements GrpcServer {
     }
 
     const { clock, log, service } = this.#shared;
-    const context = { ...this.#shared, commonName: commonNameOf(socket), incomplete: { bytes: 0 } };
+    const context = { ...this.#shared, commonName: commonNameOf(socket), incomplete: { bytes: 0 }, running: { count: 0 } };
     const peer = socket.remoteAddress;
     const session = performServerHandshake(socket, sessionOptions);
     session.setLocalWindowSize(connectionWindowBytes);

@@ -26,6 +26,8 @@ export interface CallContext {
   readonly commonName: string | undefined;
   /** The bytes that the connection's calls hold of messages whose end has not arrived. */
   readonly incomplete: { bytes: number };
+  /** The connection's unary operations that have not returned, including those whose streams were reset. */
+  readonly running: { count: number };
 }
 
 /** An in-flight gRPC call: reads its messages, enforces its deadline and ends it with a status. */

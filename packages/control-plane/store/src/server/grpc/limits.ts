@@ -9,7 +9,7 @@ export const streamWindowBytes = 1024 * 1024;
 export const connectionWindowBytes = 8 * 1024 * 1024;
 
 /** Total size of the messages that one connection has begun and not finished. A call that would exceed it fails. */
-export const incompleteBytesMax = 256 * 1024 * 1024;
+export const incompleteBytesMax = 64 * 1024 * 1024;
 
 /** Megabytes of a connection's unsent responses and stream state, above which Node.js rejects new streams. */
 export const sessionMegabytesMax = 256;

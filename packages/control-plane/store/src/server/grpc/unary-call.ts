@@ -6,6 +6,7 @@ import { requestReadTimeoutMs } from '../limits.js';
 import type { CallStream } from './call-stream.js';
 import type { GrpcRequest } from './grpc-request.js';
 import { type CallContext, IncomingCall } from './incoming-call.js';
+import { concurrentStreamsMax } from './limits.js';
 import type { UnaryMethod } from './methods.js';
 import { encodeFramed } from './protobuf/encode.js';
 import { okStatus } from './status.js';
@@ -32,13 +33,18 @@ export class UnaryCall extends IncomingCall {
   }
 
   async #run(message: Wire): Promise<void> {
+    const { running } = this.context;
     try {
+      // Otherwise a client could start unlimited work by resetting its streams.
+      if (++running.count > concurrentStreamsMax) throw new GrpcError('ResourceExhausted', 'too many calls are still running');
       const response = await this.#operation(this.call, message);
       if (this.stream.ended) return;
       this.stream.write(encodeFramed(this.responseType, response));
       this.stream.end(okStatus);
     } catch (error) {
       if (!this.stream.ended) this.fail(error);
+    } finally {
+      running.count--;
     }
   }
 
