@@ -140,10 +140,11 @@ async function runTask({ state, log, signal, onStatus }: Deps, task: string, fai
   const command = [...flotillaCommand, 'backup', 'task', task, `--state-dir=${state.root}`, `--pki-dir=${state.pki}`];
   try {
     const onStart = (pid: number) => onStatus?.({ task, pid, failures });
-    // A task watches its own progress, and releases its locks on SIGTERM.
+    // A task watches its own progress. It takes the end of its input for the death of this process, and exits.
     const { stderr } = await runProgram(command, {
       signal,
       onStart,
+      keepsInputOpen: true,
       outputBytesMax,
       timeoutMs: noTimeout,
       killSignal: 'SIGTERM',

@@ -57,6 +57,11 @@ test('a program gets its input, and need not read it', async () => {
   await runProgram(['true'], { input: Buffer.alloc(2 ** 22) });
 });
 
+test('the input of a program ends at once, unless it is kept open', async () => {
+  await runProgram(['cat']);
+  await assert.rejects(runProgram(['cat'], { keepsInputOpen: true, timeoutMs: 50 }), ProgramTimedOut);
+});
+
 test('output does not extend the deadline of a short program', async () => {
   await assert.rejects(runProgram(sh('while echo; do sleep 0.01; done'), { timeoutMs: 100 }), ProgramTimedOut);
 });

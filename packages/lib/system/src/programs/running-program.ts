@@ -9,6 +9,8 @@ export interface ProgramOptions {
   readonly env?: NodeJS.ProcessEnv | undefined;
   /** The standard input, which is otherwise empty. If an iterable throws, the program is killed and never sees the end. */
   readonly input?: string | Uint8Array | AsyncIterable<Uint8Array> | Iterable<Uint8Array> | undefined;
+  /** Without `input`, gives the program a pipe that ends only with this process, so that it can notice our death. */
+  readonly keepsInputOpen?: boolean;
   /** Otherwise a program fails if it exits before it has taken all of an iterable. */
   readonly allowsUnreadInput?: boolean;
   /** Open file descriptors that the program inherits as descriptors 3, 4 and so on. */
@@ -66,7 +68,7 @@ export class RunningProgram {
     this.#limit = limit;
     this.ended.catch(() => {}); // It may reject before its caller awaits it.
 
-    const stdin = input === undefined ? 'ignore' : 'pipe';
+    const stdin = input === undefined && !options.keepsInputOpen ? 'ignore' : 'pipe';
     try {
       this.#child = spawn(program, args, { cwd, env, detached: killsChildren, stdio: [stdin, 'pipe', 'pipe', ...descriptors] });
     } catch (error) {
