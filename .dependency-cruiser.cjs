@@ -91,7 +91,7 @@ const directoryLayers = {
 
   supervisor: [['system'], ['sandbox'], ['processes'], ['hosts'], ['checks'], ['control'], ['compose']],
 
-  client: [['transport'], ['watch'], ['informers'], ['access', 'conventions']],
+  client: [['transport'], ['pod-commands', 'watch'], ['informers'], ['access', 'conventions']],
 
   'controller-manager': [['accounts', 'shared'], ['controllers']],
 

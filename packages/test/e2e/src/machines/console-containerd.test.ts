@@ -1,4 +1,5 @@
 // @test tier=release cluster=large
+// @test reads=packages/docs/applications/first-application.md
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

@@ -6,19 +6,20 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { eventually, feature, fileRequires, program } from '@flotilla/testing';
-import { flotilla, type TestCluster } from '../harness/cluster.js';
+import { flotilla, TestCluster } from '../harness/cluster.js';
 import { output } from '../harness/command.js';
 import { firstApplication, writeFirstApplication } from '../harness/first-application.js';
 import { buildPostgresImage, postgresServer } from '../harness/postgres-image.js';
 import { docsBlock } from '../harness/readme.js';
-import { sharedCluster, useSharedCluster } from '../harness/shared-cluster.js';
+import { namespaceHosts } from '../harness/requirements.js';
 
 const postgres = feature('PostgreSQL', () => existsSync('/usr/lib/postgresql'));
-const { after, before, test } = fileRequires(sharedCluster, postgres, program('openssl'));
+const { after, before, test } = fileRequires(namespaceHosts, postgres, program('busybox', 'openssl'));
 
 const task = (text: string) => docsBlock('packages/docs/operate/daily-tasks.md', text);
 const site = 'mkdir /tmp/www; echo hello >/tmp/www/index.html; echo an error >&2; exec httpd -f -p 8080 -h /tmp/www';
 
+let whole: TestCluster;
 let cluster: TestCluster;
 let cwd: string;
 
@@ -34,7 +35,8 @@ function sh(script: string, stdin = ''): Promise<string> {
 
 before(async () => {
   cwd = mkdtempSync(join(tmpdir(), 'flotilla-daily-'));
-  cluster = await useSharedCluster('one node', 'daily');
+  whole = await TestCluster.start({ hosts: 'namespaces', controlPlanes: 1, nodes: 1, bare: true, upArgs: ['--disable=metrics'] });
+  cluster = await whole.createNamespace('daily');
   const archive = await buildPostgresImage(cwd, { 'postgres:17': postgresServer, 'myapp:1': site });
   for (const args of [
     ['image load', archive],
@@ -52,7 +54,7 @@ before(async () => {
   await sh('flotilla deploy -f myapp --secret myapp=myapp/.env --secret db=myapp/db.env');
 });
 after(async () => {
-  await cluster?.wipe();
+  await whole?.wipe();
   rmSync(cwd, { recursive: true, force: true });
 });
 
