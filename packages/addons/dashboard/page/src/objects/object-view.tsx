@@ -40,7 +40,8 @@ function tabsOf({ group, plural }: Resource): readonly (readonly [id: string, la
 export function ObjectView({ resource, namespace, name }: ObjectViewProps) {
   const { object: found, error, reload } = useObject({ resource, namespace, name });
   const [tab = ''] = tabsOf(resource).find(([id]) => id === currentUrl.value.searchParams.get('tab')) ?? [];
-  const object = found ?? drafts.value.get(objectPath(resource, namespace, name, tab))?.base;
+  // The cast is safe, because the editors of this view store their object there.
+  const object = found ?? (drafts.value.get(objectPath(resource, namespace, name, tab))?.base as KubeObject | undefined);
   const isTerminating = object?.metadata.deletionTimestamp !== undefined;
   return (
     <section class="object">

@@ -1,12 +1,11 @@
 import { signal } from '@preact/signals';
-import type { KubeObject } from '../api/api.js';
 
 interface Draft<T = unknown> {
   /** What is being edited, such as `Deployment web`. */
   readonly title: string;
   readonly content: T;
-  /** The object on which the edit began. It keeps the editor open if the object is deleted. */
-  readonly base?: KubeObject;
+  /** The API object on which the edit began. It keeps the editor open if the object is deleted. */
+  readonly base?: object;
 }
 
 /**
