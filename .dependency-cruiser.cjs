@@ -105,7 +105,7 @@ const directoryLayers = {
     ['connections', 'routing'],
     ['tls'],
     ['gateway-api', 'ingress'],
-    ['l4', 'ownership'],
+    ['l4', 'ownership', 'traffic'],
     ['wiring'],
   ],
 
@@ -159,7 +159,7 @@ const directoryLayers = {
 
   'store-client': [['failover', 'local'], ['etcd', 'native'], ['detect']],
 
-  why: [['infrastructure', 'logs'], ['pods'], ['kinds']],
+  why: [['infrastructure', 'logs'], ['pods'], ['kinds'], ['sites']],
 };
 
 const directoryRules = Object.keys({ ...allowed, ...directoryLayers }).flatMap((name) => {
