@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { ignoreNotFound, type KubernetesObject } from '@flotilla/api';
+import { applicationMarkOf, ignoreNotFound, type KubernetesObject } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
 import { annotationOf, holdsOtherObjects, isEntrance, isWorkload, kindOf, type Named, nameIn } from '../objects.js';
 import { outlasting, type Session } from '../session.js';
@@ -26,8 +26,7 @@ export function markOf({ namespace, name }: Application): string {
 }
 
 export function applicationOf(object: KubernetesObject | undefined): Application | undefined {
-  const [, namespace, name] = /^([a-z0-9-]+)\/([a-z0-9.-]{1,63})$/.exec(annotationOf(object, applicationAnnotation) ?? '') ?? [];
-  return namespace === undefined || name === undefined ? undefined : { namespace, name };
+  return object && applicationMarkOf(object);
 }
 
 export function belongsTo(object: KubernetesObject | undefined, application: Application): boolean {
