@@ -88,12 +88,15 @@ function restartsOf({ status }: Pod): number {
 }
 
 /** Chooses the container that the pod's annotation names, or else its first. */
-export function chooseContainer({ metadata, spec }: Pick<Pod, 'metadata' | 'spec'>): string | undefined {
+export function chooseContainer(
+  { metadata, spec }: Pick<Pod, 'metadata' | 'spec'>,
+  notify: (text: string) => void = console.error,
+): string | undefined {
   const all = [...spec.containers, ...(spec.initContainers ?? [])];
   const annotated = all.find(({ name }) => name === metadata.annotations?.[defaultContainerAnnotation]);
   if (annotated !== undefined) return annotated.name;
 
   const names = all.map(({ name }, index) => (index < spec.containers.length ? name : `${name} (init)`));
-  if (names.length > 1) console.error(`Defaulted container "${names[0]}" out of: ${names.join(', ')}`);
+  if (names.length > 1) notify(`Defaulted container "${names[0]}" out of: ${names.join(', ')}`);
   return names[0];
 }

@@ -1,3 +1,4 @@
+import { addAbortListener } from 'node:events';
 import { type Job, type Persisted, resourceTypes } from '@flotilla/api';
 import { type ApiClient, Informer } from '@flotilla/client';
 import type { LogFollower } from './log-follower.js';
@@ -13,7 +14,7 @@ export function endOf({ status }: Job): string | undefined {
 export async function followJob(
   client: ApiClient,
   job: Persisted<Job>,
-  follower: LogFollower,
+  follower: Pick<LogFollower, 'run'>,
   signal: AbortSignal,
 ): Promise<Persisted<Job>> {
   const { name, namespace } = job.metadata;
@@ -30,6 +31,9 @@ export async function followJob(
     await jobs.synced(signal);
     if (jobs.size === 0) last.resolve(job);
     await follower.run(signal, last.promise);
+    // A follower may give up before the Job ends.
+    signal.throwIfAborted();
+    using _ = addAbortListener(signal, () => last.reject(signal.reason));
     return await last.promise;
   } finally {
     done.abort();

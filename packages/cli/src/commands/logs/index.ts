@@ -1,14 +1,13 @@
 import { pipeline } from 'node:stream/promises';
-import { hasReason, type Job, type Persisted, resourceTypes } from '@flotilla/api';
+import { hasReason, resourceTypes } from '@flotilla/api';
 import { type ApiClient, resourcePath } from '@flotilla/client';
 import { openCluster } from '@flotilla/cluster';
 import { ConfigError, durationFlag, integerFlag } from '@flotilla/process';
 import { defineCommand } from '../command.js';
 import { addKubeconfigFlag, type KubeconfigFlags } from '../kubeconfig-flag.js';
 import { chooseContainer, choosePod, resolveSubject, type Subject } from './choose-pod.js';
-import { followJob } from './follow-job.js';
-import { LogFollower } from './log-follower.js';
-import { type LogLine, type LogSearch, searchLogs } from './search-logs.js';
+import { follow, formatter } from './follow.js';
+import { type LogSearch, searchLogs } from './search-logs.js';
 
 const linesPerWrite = 1_000;
 
@@ -69,7 +68,8 @@ export const logs = defineCommand<LogFlags>({
       const isCronJob = found.workload?.kind === 'CronJob';
       if (isCronJob && flags.previous) throw new ConfigError("--previous needs a pod; a CronJob's log has all its runs anyway");
 
-      if (flags.follow && !flags.previous && (isSearch || found.pod === undefined)) await follow(client, search, found, flags);
+      if (flags.follow && !flags.previous && (isSearch || found.pod === undefined))
+        await follow(client, search, { workload: found.workload, isSearch, timestamps: flags.timestamps });
       else if (!isSearch && !isCronJob) await copy(client, search, flags);
       else if (!(await print(client, search, flags))) await explainNoLines(client, search);
       return 0;
@@ -79,31 +79,10 @@ export const logs = defineCommand<LogFlags>({
   },
 });
 
-function formatter(hasPrefix: boolean, { timestamps }: LogFlags): (line: LogLine) => string {
-  return ({ pod, container, time, text }) => `${hasPrefix ? `${pod}/${container} ` : ''}${timestamps ? `${time} ` : ''}${text}\n`;
-}
-
-/** Runs until the user interrupts it or, for a Job, until that ends. */
-async function follow(client: ApiClient, search: LogSearch, { workload }: Subject, flags: LogFlags): Promise<void> {
-  // The cast is safe, because the kind is checked.
-  const job = workload?.kind === 'Job' ? (workload as Persisted<Job>) : undefined;
-  const hasOnePodAtATime = search.pod !== undefined || job?.spec.parallelism === 1;
-  const format = formatter(!hasOnePodAtATime, flags);
-  const wanted = search.text.toLowerCase();
-  const follower = new LogFollower(client, {
-    ...search,
-    fieldSelector: search.pod === undefined ? undefined : `metadata.name=${search.pod}`,
-    format: (line) => (line.text.toLowerCase().includes(wanted) ? format(line) : ''),
-  });
-
-  const { signal } = new AbortController();
-  await (job === undefined ? follower.run(signal) : followJob(client, job, follower, signal));
-}
-
 /** @returns whether the search found any line */
 async function print(client: ApiClient, search: LogSearch, flags: LogFlags): Promise<boolean> {
   const found = await searchLogs(client, search);
-  const format = formatter(search.pod === undefined, flags);
+  const format = formatter(search.pod === undefined, flags.timestamps);
   function* pieces() {
     for (let start = 0; start < found.length; start += linesPerWrite)
       yield found

@@ -12,6 +12,7 @@ import {
 import { compareText, errorMessage, lineBatches, sleep } from '@flotilla/base';
 import { type ApiClient, Informer, resourcePath } from '@flotilla/client';
 import { ConfigError } from '@flotilla/process';
+import { chooseContainer } from './choose-pod.js';
 import { LogCursor } from './log-cursor.js';
 import { type LogLine, searchLogs } from './search-logs.js';
 
@@ -25,8 +26,9 @@ export interface FollowOptions {
   /** A pod is followed if it matches any of these. */
   readonly selectors: readonly string[];
   readonly fieldSelector?: string | undefined;
-  /** By default, all. */
   readonly container?: string | undefined;
+  /** Without `container`: whether to follow each pod's default container instead of all. */
+  readonly isDefaultContainerOnly?: boolean;
   /** Limits only what was written before the start. */
   readonly tail?: number | undefined;
   readonly sinceMs?: number | undefined;
@@ -56,6 +58,7 @@ export class LogFollower {
   /** By the pod's UID, and then the container's name. */
   readonly #sources = new Map<string, Map<string, Source>>();
   readonly #reading = new Set<Promise<void>>();
+  readonly #notices = new Set<string>();
   readonly #stop = new AbortController();
 
   constructor(client: ApiClient, options: FollowOptions) {
@@ -103,8 +106,11 @@ export class LogFollower {
     }
 
     await until;
-    for (const pod of await this.#list()) this.#see(pod);
-    await Promise.all(this.#reading);
+    try {
+      for (const pod of await this.#list()) this.#see(pod);
+    } finally {
+      await Promise.all(this.#reading);
+    }
     this.#stop.signal.throwIfAborted();
   }
 
@@ -135,11 +141,12 @@ export class LogFollower {
     const { initContainerStatuses = [], containerStatuses = [] } = pod.status ?? {};
     if (containerStatuses.some(instanceOf)) this.hasSeenStart = true;
 
+    const wanted = this.#containerOf(pod);
     const sources = this.#sources.getOrInsertComputed(pod.metadata.uid, () => new Map());
     for (const status of [...initContainerStatuses, ...containerStatuses]) {
       const { name: container } = status;
       const instance = instanceOf(status);
-      if (instance === undefined || container !== (this.#options.container ?? container)) continue;
+      if (instance === undefined || container !== (wanted ?? container)) continue;
 
       const fresh = { pod: pod.metadata.name, container, tail, isRunning: false, reading: Promise.resolve() };
       const source = sources.getOrInsertComputed(container, () => ({ ...fresh, cursor: new LogCursor() }));
@@ -152,6 +159,16 @@ export class LogFollower {
       this.#reading.add(reading);
       void reading.then(() => this.#reading.delete(reading));
     }
+  }
+
+  /** Undefined means all. */
+  #containerOf(pod: Pod): string | undefined {
+    const { container, isDefaultContainerOnly } = this.#options;
+    if (container !== undefined || !isDefaultContainerOnly) return container;
+    return chooseContainer(pod, (text) => {
+      if (!this.#notices.has(text)) console.error(text);
+      this.#notices.add(text);
+    });
   }
 
   #forget(pod: Persisted<Pod>): void {
@@ -228,6 +245,6 @@ export class LogFollower {
 }
 
 /** The ID of the newest instance that has a log. */
-function instanceOf({ state, lastState, containerID }: ContainerStatus): string | undefined {
+export function instanceOf({ state, lastState, containerID }: ContainerStatus): string | undefined {
   return state?.running !== undefined || state?.terminated !== undefined ? containerID : lastState?.terminated?.containerID;
 }

@@ -14,13 +14,13 @@ import { ConfigError } from '@flotilla/process';
 import { diagnose } from '@flotilla/why';
 import { jobsOf } from '../logs/choose-pod.js';
 import { endOf, followJob } from '../logs/follow-job.js';
-import { LogFollower } from '../logs/log-follower.js';
-import { pollMs, removalMsMax } from './limits.js';
+import { instanceOf, LogFollower } from '../logs/log-follower.js';
+import { diagnosisIntervalMs, pollMs, removalMsMax } from './limits.js';
 import { failure, type RunOptions, StartWatch } from './start-watch.js';
 
 /**
  * Starts a CronJob's Job now, and prints its output. A Job that ends stays in the CronJob's history. One that is interrupted
- * or cannot start is deleted.
+ * or cannot start is deleted. Output that cannot be read does not affect the Job or the exit code.
  * @throws ConfigError with the report of `why` if the Job fails
  */
 export async function runCronJob(client: ApiClient, cronJob: Persisted<CronJob>, options: RunOptions): Promise<number> {
@@ -36,11 +36,17 @@ export async function runCronJob(client: ApiClient, cronJob: Persisted<CronJob>,
   const signal = AbortSignal.any([options.signal, done.signal]);
   awaitStart(client, job, follower, { ...options, signal }).catch((error: unknown) => done.abort(error));
 
+  const warnOfOutput = (error: unknown) => {
+    signal.throwIfAborted();
+    console.error(`Warning: job/${name} is not affected, but its output here may be incomplete: ${errorMessage(error)}`);
+  };
+  const run: LogFollower['run'] = (...args) => follower.run(...args).catch(warnOfOutput);
+
   let last: Persisted<Job>;
   try {
-    last = await followJob(client, job, follower, signal);
+    last = await followJob(client, job, { run }, signal);
   } catch (error) {
-    await remove(client, job);
+    if (signal.aborted) await remove(client, job);
     throw error;
   } finally {
     done.abort();
@@ -85,11 +91,23 @@ function extraJobOf(cronJob: Persisted<CronJob>): Job {
 async function awaitStart(client: ApiClient, job: Persisted<Job>, follower: LogFollower, options: RunOptions): Promise<void> {
   const { timeoutMs, signal } = options;
   const watch = new StartWatch(client, resourceTypes.jobs, timeoutMs);
-  while (!signal.aborted && !follower.hasSeenStart) {
-    await watch.check(job).catch((error: unknown) => {
-      if (!follower.hasSeenStart) throw error;
-    });
-    await sleepUnlessAborted(client.clock, pollMs, signal);
+  const selection = { namespace: job.metadata.namespace, labelSelector: labelSelectorText(job.spec.selector ?? {}), signal };
+  // The follower may have failed, and a list misses a pod that is already gone.
+  const hasStarted = async () => {
+    const { items } = await client.resource(resourceTypes.pods).list(selection);
+    return follower.hasSeenStart || items.some(({ status }) => status?.containerStatuses?.some(instanceOf));
+  };
+
+  while (!signal.aborted) {
+    try {
+      if (await hasStarted()) return;
+      await watch.check(job);
+      await sleepUnlessAborted(client.clock, pollMs, signal);
+    } catch (error) {
+      // A failed request does not show that the pod cannot start.
+      if (error instanceof ConfigError && !(await hasStarted().catch(() => true))) throw error;
+      await sleepUnlessAborted(client.clock, diagnosisIntervalMs, signal);
+    }
   }
 }
 
