@@ -41,6 +41,7 @@ export function consolePodOf(release: Release, request: ConsoleRequest): Pod {
   const { topologySpreadConstraints, activeDeadlineSeconds, ...spec } = rest;
   const { 'pod-template-hash': _, ...labels } = metadata.labels ?? {};
   const compose = metadata.annotations?.[composeNames.podAnnotation];
+  const isCommandEntrypoint = compose !== undefined && metadata.annotations?.[consoleNames.noEntrypointAnnotation] === undefined;
 
   return {
     apiVersion: 'v1',
@@ -68,19 +69,29 @@ export function consolePodOf(release: Release, request: ConsoleRequest): Pod {
       // As PID 1, a command without signal handlers would ignore Ctrl-C and the pod's deletion.
       ...(given.hostPID !== true && { shareProcessNamespace: true }),
       initContainers: (given.initContainers ?? []).map(({ ports, ...init }) => init),
-      containers: [consoleContainer(container, request, compose !== undefined)],
+      containers: [consoleContainer(container, request, isCommandEntrypoint)],
     },
   };
 }
 
-function consoleContainer(container: Container, request: ConsoleRequest, isCompose: boolean): Container {
+/** What s6-overlay exits with if it is not PID 1. */
+const notPid1ExitCode = 100;
+
+/** Advice for a console whose entrypoint may have refused to run. */
+export function entrypointHint({ spec }: Pod, exitCode: number): string | undefined {
+  if (exitCode !== notPid1ExitCode || spec.shareProcessNamespace !== true || spec.containers[0]?.args === undefined)
+    return undefined;
+  return "If the image's entrypoint must be PID 1, as that of s6-overlay must, pass --no-entrypoint.";
+}
+
+function consoleContainer(container: Container, request: ConsoleRequest, isCommandEntrypoint: boolean): Container {
   const { command, args, ports, lifecycle, livenessProbe, readinessProbe, startupProbe, ...rest } = container;
   const { restartPolicy, restartPolicyRules, ...kept } = rest;
   // The kubelet would replace $(NAME), and turns $$ into $.
   const words = request.command.map((word) => word.replaceAll('$', () => '$$'));
 
   // A Compose file's `entrypoint` becomes `command`, and stays. In a manifest, `command` is usually the server itself.
-  const keepsEntrypoint = request.usesEntrypoint && (isCompose || command === undefined);
+  const keepsEntrypoint = request.usesEntrypoint && (isCommandEntrypoint || command === undefined);
   const program = keepsEntrypoint ? { ...(command && { command }), args: words } : { command: words };
   return { ...kept, ...program, stdin: true, stdinOnce: true, tty: request.isTerminal };
 }

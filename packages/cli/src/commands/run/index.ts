@@ -5,7 +5,7 @@ import { findResource } from '../../find-resource.js';
 import { interruptible } from '../backup/signals.js';
 import { defineCommand } from '../command.js';
 import { addSessionFlags, exitCodeOfClosedPipe, type SessionFlags, usesTerminal } from '../exec/session.js';
-import { consolePodOf } from './console-pod.js';
+import { consolePodOf, entrypointHint } from './console-pod.js';
 import { runConsole } from './run-console.js';
 import { runCronJob } from './run-cronjob.js';
 import { runningRelease } from './running-release.js';
@@ -40,9 +40,12 @@ export const run = defineCommand<Flags>({
         const release = await runningRelease(client, type, namespace, name);
         const request = { command, container: flags.container, usesEntrypoint: flags.entrypoint, isTerminal };
         const pod = consolePodOf(release, request);
-        return await interruptible((signal) => runConsole(client, pod, { timeoutMs: flags.timeout, signal })).catch(
+        const exitCode = await interruptible((signal) => runConsole(client, pod, { timeoutMs: flags.timeout, signal })).catch(
           exitCodeOfClosedPipe,
         );
+        const hint = entrypointHint(pod, exitCode);
+        if (hint !== undefined) console.error(hint);
+        return exitCode;
       }
 
       if (type.kind !== 'CronJob') throw new ConfigError(`name the command to run: flotilla run ${subject} -- sh`);

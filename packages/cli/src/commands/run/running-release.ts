@@ -42,9 +42,17 @@ export async function runningRelease(client: ApiClient, type: ResourceNames, nam
       return chooseRevision(client, await client.resource(resourceTypes.daemonSets).get(name, get), controllerRevisionsOf);
     case 'StatefulSet.apps': {
       const set = await client.resource(resourceTypes.statefulSets).get(name, get);
-      const first = `${name}-${set.spec.ordinals?.start ?? 0}`;
+      const ordinal = set.spec.ordinals?.start ?? 0;
+      const first = `${name}-${ordinal}`;
       const release = await chooseRevision(client, set, controllerRevisionsOf, first);
-      return { ...release, template: withClaims(release.template, set.spec.volumeClaimTemplates ?? [], first) };
+      const { metadata, ...template } = withClaims(release.template, set.spec.volumeClaimTemplates ?? [], first);
+      // The console has that pod's data, so the NetworkPolicies that select that pod must confine it too.
+      const labels = {
+        ...metadata?.labels,
+        'statefulset.kubernetes.io/pod-name': first,
+        'apps.kubernetes.io/pod-index': String(ordinal),
+      };
+      return { ...release, template: { ...template, metadata: { ...metadata, labels } } };
     }
     case 'CronJob.batch': {
       const { spec } = await client.resource(resourceTypes.cronJobs).get(name, get);

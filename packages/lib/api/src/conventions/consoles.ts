@@ -1,12 +1,14 @@
 import type { CronJob, JobSpec } from '../generated/types.js';
 import type { KubernetesObject } from '../objects.js';
 
-/** What `flotilla run` puts on the objects that it creates. */
+/** What `flotilla run` puts on the objects that it creates, and reads from a workload. */
 export const consoleNames = {
   /** A console pod's label. Its value is the name of the container that runs the user's command. */
   label: 'flotilla.local/console',
   /** A console pod's annotation, which its client changes regularly. The pod is deleted when that stops. */
   heartbeatAnnotation: 'flotilla.local/console-heartbeat',
+  /** A Compose pod's annotation: its service has an empty entrypoint, so `command` is the server, which a console replaces. */
+  noEntrypointAnnotation: 'flotilla.local/no-entrypoint',
   /** A Job's annotation: it was started outside its CronJob's schedule, and counts for the concurrency policy. */
   extraRunAnnotation: 'flotilla.local/extra-run',
 } as const;

@@ -20,6 +20,14 @@ test('a port of the file is not published, and the plan says so', () => {
   assert.match(result.notes.join(), /^Not published: db:5432\./);
 });
 
+test('a pod says whether its command is the server, so that a console does not start that', () => {
+  const markOf = (entrypoint: string[]) => {
+    const deployment = translated({ web: { entrypoint, command: ['serve'] } }).object('Deployment/web');
+    return fieldAt(deployment, 'spec', 'template', 'metadata', 'annotations', 'flotilla.local/no-entrypoint');
+  };
+  assert.deepEqual([[], [''], ['entry']].map(markOf), ['true', 'true', undefined]);
+});
+
 test('a published port keeps its outer number and protocols, and only it is open to everyone', () => {
   const ports = [{ target: 53, published: '5353', protocol: 'udp' }, { target: 53, published: '5353' }, { target: 80 }];
   const result = translated({ dns: { ports } }, { flags: { publish: ['dns:53'] } });

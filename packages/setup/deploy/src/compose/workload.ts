@@ -1,6 +1,6 @@
 /** A service's Deployment or Job, and the Secrets that its pods read. */
 
-import { type ComposePod, type Container, composeNames, type KubernetesObject, type PodSpec } from '@flotilla/api';
+import { type ComposePod, type Container, composeNames, consoleNames, type KubernetesObject, type PodSpec } from '@flotilla/api';
 import { afterAnnotation, repeatAnnotation } from '../plan/prerequisites.js';
 import { probeAnnotation } from '../wait/added-probe.js';
 import { imageAnnotation } from './facts.js';
@@ -120,8 +120,15 @@ function templateOf(context: Context, member: Member, parts: PodParts): object {
     nodeSelector: { [composeNames.nodeLabel]: 'true', ...(architecture && { 'kubernetes.io/arch': architecture }) },
     ...(isAlone && { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [alone] } } }),
   };
-  const annotations = { [composeNames.podAnnotation]: JSON.stringify(behavior) };
+  const annotations = {
+    [composeNames.podAnnotation]: JSON.stringify(behavior),
+    ...(resetsEntrypoint(member) && { [consoleNames.noEntrypointAnnotation]: 'true' }),
+  };
   return { metadata: { labels: selectorOf(member), annotations }, spec };
+}
+
+function resetsEntrypoint({ service }: Member): boolean {
+  return service.entrypoint?.join('') === '';
 }
 
 function containerOf({ report }: Context, member: Member, { mounts, variables, portToAwait }: PodParts): Container {
@@ -129,7 +136,7 @@ function containerOf({ report }: Context, member: Member, { mounts, variables, p
   const { entrypoint, command, working_dir: workingDir } = service;
 
   // An empty entrypoint removes the image's, which a pod can only say by stating the whole command.
-  const isReset = entrypoint?.join('') === '';
+  const isReset = resetsEntrypoint(member);
   const resetCommand = command?.length ? command : (image?.cmd ?? []);
   const [first, rest] = isReset ? [resetCommand, []] : [entrypoint ?? [], command ?? []];
 
