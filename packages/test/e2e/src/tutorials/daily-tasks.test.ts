@@ -69,9 +69,10 @@ test('reach the database', async () => {
 
 test("change the database's password", async () => {
   const earlier = await sh('flotilla exec deployment/myapp -- sh -c "echo \\$PGPASSWORD"');
+  const withEarlier = `flotilla run deployment/myapp -- env PGPASSWORD=${earlier.trim()} psql -c 'select 7'`;
+  assert.match(await sh(withEarlier), /^ +7$/m);
   await sh(task('alter user'));
   assert.match(await sh('flotilla exec deployment/myapp -- psql -c "select count(*) from visits"'), /^ +1$/m);
-  const withEarlier = `flotilla run deployment/myapp -- env PGPASSWORD=${earlier.trim()} psql -c ''`;
   await assert.rejects(sh(withEarlier), /password authentication failed/);
 });
 
@@ -86,5 +87,5 @@ test("read last night's logs", async () => {
     assert.match(logs, /^clean-up-\S+ \d{4}-\S+ DELETE 0$/m);
     assert.equal(logs.match(/^myapp-\S+ an error$/gm)?.length, 4, logs);
   });
-  assert.match(await sh(`${task('logs -f').trim()} | head -n 1`), /^worker-\S+\/worker \d/);
+  assert.match(await sh(`${task('logs -f').trim()} | head -n 1`), /^\d/);
 });

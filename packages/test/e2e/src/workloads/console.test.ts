@@ -142,7 +142,8 @@ for (const verb of ['exec', 'run']) {
 test('run delivers the output of a command that ends at once, keeps its words as text, and logs nothing', async () => {
   const done = await command('run', ['deploy/web', '--', 'echo', '$(VERSION)', '$$', '-n=1', 'secret'], 'unread');
   assert.deepEqual(done, { code: 0, stdout: '$(VERSION) $$ -n=1 secret\n', stderr: '' });
-  assert.equal((await command('logs', ['deploy/web', '--grep', 'secret'])).stdout, '');
+  // Both the server's line and the console's have this text.
+  assert.match((await command('logs', ['deploy/web', '--grep', 'se'])).stdout, /^web-\S+\/web serving v1\n$/);
 });
 
 test("a console is the peer that its workload is in NetworkPolicies, and is placed despite the workload's anti-affinity", async () => {
@@ -203,18 +204,19 @@ test('run refuses to overlap a run that forbids it, and Ctrl-C deletes the Job',
   const first = await start(t, argsOf('run', 'cronjob/slow'), /working/);
   assert.match((await command('run', ['cronjob/slow'])).stderr, /is still running.*Forbid/);
   first.child.kill('SIGINT');
-  await first.closed;
+  assert.deepEqual(await first.closed, [130, null], first.text);
   assert.doesNotMatch(await cluster.kubectl(['get', 'jobs']), /slow/);
 });
 
 test('logs -f follows a workload through a release, and run keeps to that release while the next one fails', async (t) => {
   const logs = await start(t, argsOf('logs', '-f', 'deploy/web'), /serving v1/);
   await apply(web('v2'));
-  await eventually('the new pod is followed', () =>
-    assert.match(logs.text, /^web-\S+\/web serving v1\nweb-\S+\/web serving v2\n$/),
-  );
+  await eventually('the new pod is followed', () => assert.match(logs.text, /^serving v1\nserving v2\n$/));
   await cluster.kubectl(['rollout', 'status', 'deploy/web', '--timeout=50s']);
 
   await apply(web('v3', 'localhost/absent:1'));
+  await eventually('the next release has a pod', async () =>
+    assert.match(await cluster.kubectl(['get', 'pods', '-o', 'jsonpath={..image}']), /absent:1/),
+  );
   assert.equal((await shell('run', 'deploy/web', 'echo $VERSION')).stdout, 'v2\n');
 });
