@@ -72,6 +72,7 @@ export class Gateway {
     let cors: readonly HeaderStep[] | undefined;
     let release: (() => void) | undefined;
     let failure: string | undefined;
+    let thrown: unknown;
 
     try {
       const lookup = clients.resolve(request);
@@ -102,13 +103,14 @@ export class Gateway {
         else response.writeHead(redirect.code, ownHeaders(['location', redirect.location], hsts, change?.response)).end();
       }
     } catch (error) {
+      thrown = error;
       failure = this.#fail(exchange, error, ownHeaders([], hsts, cors));
     }
 
     if (release !== undefined && response.statusCode === 101 && !request.socket.destroyed) request.socket.once('close', release);
     else release?.();
     const seconds = ((transfer.respondedMs ?? clock.monotonicMs()) - startMs) / 1_000;
-    this.#deps.traffic.record(found?.rule.owner, exchange, seconds, transfer);
+    this.#deps.traffic.record(found?.rule.owner, exchange, seconds, transfer, thrown);
     if (found?.rule.action.isLogged !== false) record?.write(log, found?.rule.owner, transfer, failure);
   }
 

@@ -1,6 +1,6 @@
 import { SocketAddress } from 'node:net';
 import type { Clock } from '@flotilla/base';
-import { LocalReply } from '../forward/local-reply.js';
+import { OverLimit } from '../forward/local-reply.js';
 import { limitedClientsMax } from '../limits.js';
 import type { SourceRanges } from './source-ranges.js';
 
@@ -34,13 +34,13 @@ export class RateLimits {
 
   /**
    * @returns a function to call once when the request has ended
-   * @throws LocalReply
+   * @throws OverLimit
    */
   admit({ scope, rates, concurrentMax, exempt }: Limits, address: string): (() => void) | undefined {
     if (exempt?.includes(address) === true) return undefined;
     const key = `${scope} ${clientKeyOf(address)}`;
     const count = this.#inFlight.get(key) ?? 0;
-    if (count >= (concurrentMax ?? Infinity)) throw new LocalReply(503, 'too many concurrent requests from this address');
+    if (count >= (concurrentMax ?? Infinity)) throw new OverLimit('too many concurrent requests from this address');
     if (rates.length > 0) this.#spend(key, rates);
     if (concurrentMax === undefined) return undefined;
     this.#inFlight.set(key, count + 1);
@@ -59,7 +59,7 @@ export class RateLimits {
       const dueAtMs = Math.max(known[i] ?? nowMs, nowMs);
       const waitMs = Math.round(dueAtMs - nowMs - burst * intervalMs);
       if (waitMs <= 0) return dueAtMs + intervalMs;
-      throw new LocalReply(503, 'too many requests from this address', { 'retry-after': `${Math.ceil(waitMs / 1_000)}` });
+      throw new OverLimit('too many requests from this address', { 'retry-after': `${Math.ceil(waitMs / 1_000)}` });
     });
     if (this.#dueAtMs.size >= limitedClientsMax) [this.#olderDueAtMs, this.#dueAtMs] = [this.#dueAtMs, new Map()];
     this.#dueAtMs.set(key, next);

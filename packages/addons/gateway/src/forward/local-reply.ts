@@ -12,3 +12,10 @@ export class LocalReply extends Error {
 
 /** A reply after which the connection is closed, because only a new handshake can succeed. */
 export class StaleConnection extends LocalReply {}
+
+/** The reply to a client that exceeds its limits. Its status is 503, as in ingress-nginx, although the site works. */
+export class OverLimit extends LocalReply {
+  constructor(message: string, headers?: LocalReply['headers']) {
+    super(503, message, headers);
+  }
+}

@@ -4,16 +4,14 @@ import { Buckets } from '@flotilla/process';
 import { failedUrls, failingAddressesMax, visitorsMin } from '../limits.js';
 
 export interface ServerError {
-  readonly code: number;
+  /** Whether the client caused it, so that it says nothing about the site's health. */
+  readonly isProvoked: boolean;
   /** With its method. */
   readonly url: string;
   readonly client: string;
   /** The backend that failed, unless none was reached. */
   readonly address: string | undefined;
 }
-
-/** These answer a method or a protocol that the server does not know. */
-const provokedCodes: readonly number[] = [501, 505];
 
 class OpenPeriod {
   readonly latency = new Buckets(siteTraffic.latencySeconds);
@@ -42,11 +40,11 @@ export class SiteFigures implements TrafficReport {
   }
 
   /** Marks the request that was just observed. */
-  markFailed({ code, url, client, address }: ServerError, nowMs: number): void {
+  markFailed({ isProvoked, url, client, address }: ServerError, nowMs: number): void {
     const open = this.#open;
     if (open === undefined) return;
     open.errors++;
-    if (provokedCodes.includes(code)) {
+    if (isProvoked) {
       open.provokedErrors++;
       return;
     }

@@ -5,7 +5,9 @@ import { type Event, statusErrors, sumOfPeriods, trafficIn } from '@flotilla/api
 import { ManualClock, silentLogger } from '@flotilla/base';
 import { testRandom } from '@flotilla/client/testing';
 import { createMetrics, metricsText } from '@flotilla/process';
+import { RateLimits } from '../access/rate-limits.js';
 import type { Exchange } from '../forward/exchange.js';
+import { LocalReply } from '../forward/local-reply.js';
 import { statusCodesMax, trafficWrites } from '../limits.js';
 import type { Owner } from '../routing/rule.js';
 import { Traffic, type TrafficDeps } from './traffic.js';
@@ -41,11 +43,15 @@ function world() {
     const metrics = createMetrics();
     const deps = { events, registry: metrics.registry, existingUids: () => uids, clock, random: testRandom, log: silentLogger };
     const traffic = new Traffic(deps);
-    const visit = (code: number, { site = owner('web'), url = '/', client = '192.0.2.1', seconds = 0.02 } = {}) => {
+    const visit = (
+      code: number,
+      { site = owner('web'), url = '/', client = '192.0.2.1', seconds = 0.02 } = {},
+      thrown?: unknown,
+    ) => {
       uids.add(site.uid);
       const request = { method: 'GET', url, headers: {}, socket: { remoteAddress: client } };
       const transfer = { endpoint: { host: '10.0.0.7', port: 80 }, respondedMs: 1, responseBytes: 0 };
-      traffic.record(site, { request, response: { statusCode: code } } as Exchange, seconds, transfer);
+      traffic.record(site, { request, response: { statusCode: code } } as Exchange, seconds, transfer, thrown);
     };
     const series = async () => (await metricsText(metrics)).split('\n').filter((line) => line.startsWith('flotilla_gateway_'));
     return { visit, series, close: () => traffic.close() };
@@ -141,6 +147,32 @@ test("a scanner's errors are stray, also when it returns, but those of visitors 
   assert.equal(await strays(() => visit(501)), 20);
   assert.equal(await strays(() => visit(500)), 1);
   assert.equal(await strays((i) => visit(500, { url: `/order/${i}`, client: `192.0.2.${i}` })), 0);
+});
+
+test("the 503 for a client over its limits is stray, but the gateway's other 503 is not", async () => {
+  const { startGateway, pass, report, clock } = world();
+  const { visit } = startGateway();
+  const limiter = new RateLimits(clock);
+  const none = { scope: 'web', rates: [], concurrentMax: undefined, exempt: undefined };
+  for (const limits of [
+    { ...none, concurrentMax: 1 },
+    { ...none, rates: [{ intervalMs: 1_000, burst: 0 }] },
+  ]) {
+    for (let i = 0; i < 11; i++) {
+      try {
+        limiter.admit(limits, '192.0.2.1');
+      } catch (refusal) {
+        visit(503, {}, refusal);
+      }
+    }
+    await pass(1);
+  }
+  for (let i = 0; i < 10; i++) visit(503, {}, new LocalReply(503, 'no endpoints'));
+  await pass(3);
+  assert.deepEqual(
+    report().periods.map(({ strayErrors, errors }) => `${strayErrors}/${errors}`),
+    ['10/10', '10/10', '1/10'],
+  );
 });
 
 test('with many sites, the writes are bounded, and each site gets its turn although others keep failing', async () => {

@@ -5,6 +5,7 @@ import { eventName } from '@flotilla/controller-kit';
 import type { Registry } from 'prom-client';
 import { clientAddress } from '../forward/client-address.js';
 import type { Exchange, Transfer } from '../forward/exchange.js';
+import { OverLimit } from '../forward/local-reply.js';
 import { trafficWriteMs, trafficWrites } from '../limits.js';
 import type { Owner } from '../routing/rule.js';
 import { RequestMetrics, type Series } from './request-metrics.js';
@@ -33,6 +34,8 @@ interface Site {
 }
 
 const periodMs = siteTraffic.periodSeconds * 1_000;
+/** These answer a method or a protocol that the server does not know. */
+const provokedCodes: readonly number[] = [501, 505];
 
 /** Measures each site's requests, for Prometheus and for its Event. Without requests, it has no timer and writes nothing. */
 export class Traffic {
@@ -52,8 +55,9 @@ export class Traffic {
   /**
    * @param owner undefined if no rule matched
    * @param seconds until the response began
+   * @param thrown what made the gateway respond itself
    */
-  record(owner: Owner | undefined, { request, response }: Exchange, seconds: number, transfer: Transfer): void {
+  record(owner: Owner | undefined, { request, response }: Exchange, seconds: number, transfer: Transfer, thrown?: unknown): void {
     const code = response.statusCode;
     if (owner === undefined) {
       this.#metrics.unmatched.observe(code, seconds);
@@ -69,7 +73,7 @@ export class Traffic {
     // With its own 503, the gateway has reached no backend.
     const address = code === 503 && transfer.respondedMs === undefined ? undefined : transfer.endpoint?.host;
     const error = {
-      code,
+      isProvoked: thrown instanceof OverLimit || provokedCodes.includes(code),
       url: `${request.method} ${request.headers.host}${request.url}`,
       client: clientAddress(request),
       address,
