@@ -1,4 +1,4 @@
-import { resourceTypes } from '@flotilla/api';
+import { hasReason, resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { isAllowed } from './access-review.js';
 import { accessReviewsAtOnce } from './limits.js';
@@ -6,7 +6,7 @@ import { accessReviewsAtOnce } from './limits.js';
 /**
  * The namespaces of a user who may not list the pods of all.
  * @param client the dashboard's own, because such a user may not list namespaces either
- * @returns those in which the user may list pods; undefined if that is everywhere
+ * @returns those in which the user may list pods; undefined if that is everywhere; none if `client` may not list namespaces
  * @throws StatusError
  */
 export async function namespacesOf(user: ApiClient, client: ApiClient): Promise<readonly string[] | undefined> {
@@ -14,7 +14,13 @@ export async function namespacesOf(user: ApiClient, client: ApiClient): Promise<
     isAllowed({ resourceAttributes: { verb: 'list', resource: 'pods', namespace } }, user);
   if (await mayListPods('')) return undefined;
 
-  const { items } = await client.resource(resourceTypes.namespaces).list({ metadataOnly: true });
+  const { items } = await client
+    .resource(resourceTypes.namespaces)
+    .list({ metadataOnly: true })
+    .catch((error: unknown) => {
+      if (hasReason(error, 'Forbidden')) return { items: [] };
+      throw error;
+    });
   const own: string[] = [];
   for (let first = 0; first < items.length; first += accessReviewsAtOnce) {
     const names = items.slice(first, first + accessReviewsAtOnce).map(({ metadata }) => metadata.name);

@@ -106,6 +106,18 @@ test('the editor of one namespace lands in it, and can use search, Changes and H
   await assertNoDenial();
 });
 
+test('a user whose namespaces are unknown types one, and can list and search in it', async (t) => {
+  const typist = await stranger(t);
+  await typist.page.route('**/scope', (route) => route.fulfill({ json: { namespaces: [] } }));
+  await kubectl('create', 'configmap', 'typed');
+  await typist.open('/list/core/v1/configmaps');
+  await submit(typist, await tokenOf('typist', 'view'));
+  await typist.type(typist.page.getByPlaceholder('Namespace'), 'access\n');
+  await typist.link('typed').waitFor();
+  await typist.type(typist.page.getByLabel('Find anything'), 'typed');
+  await typist.page.getByRole('option', { name: 'ConfigMap typed access' }).waitFor();
+});
+
 test('a viewer of all namespaces can use Changes, and is told why there is no terminal', requires(releaseRun), async (t) => {
   const viewer = await stranger(t);
   await user.runPod('shell', { app: 'sleep 3600' });

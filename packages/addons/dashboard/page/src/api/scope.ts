@@ -3,7 +3,7 @@ import { fetchFromServer } from './api.js';
 import { scopeKey } from './session.js';
 
 interface Scope {
-  /** The namespaces in which the user may list pods. Absent if that is everywhere. */
+  /** The namespaces in which the user may list pods. Absent if that is everywhere, and empty if none was found. */
   readonly namespaces?: readonly string[];
 }
 

@@ -28,7 +28,7 @@ const searched: readonly (readonly [group: string, plural: string])[] = [
   ] as const),
 ];
 const hitsMax = 12;
-/** Each namespace takes a watch for each kind, so a user who is confined to more searches only the selected one. */
+/** Each namespace takes a watch for each kind, so a user who is confined to more, or to unknown ones, searches only the selected one. */
 const namespacesMax = 10;
 
 interface Hit {
@@ -60,7 +60,7 @@ export function Search() {
   }, []);
 
   const own = scope.value?.namespaces ?? [''];
-  const only = own.length > namespacesMax ? selectedNamespace() : undefined;
+  const only = own.length === 0 || own.length > namespacesMax ? selectedNamespace() : undefined;
   const namespaces = only === undefined ? own : [only];
   const found = searched
     .flatMap(([group, plural]) => resourceOf(group, plural) ?? [])
@@ -95,7 +95,7 @@ export function Search() {
       <input
         ref={input}
         type="search"
-        placeholder={only === undefined ? 'Find anything  /' : `Find in ${only}  /`}
+        placeholder={only ? `Find in ${only}  /` : 'Find anything  /'}
         aria-label="Find anything"
         aria-controls={hits.length > 0 ? 'hits' : undefined}
         value={text}
