@@ -82,6 +82,29 @@ test('Apply writes only the text of a dry run, and says that it did', async () =
   assert.equal(await field('configmap/slow', '.data.a'), 'x12');
 });
 
+test('the text is read-only during Apply, also after a visit to another tab, and the next edit builds on the result', async () => {
+  await editConfigMap('pending');
+  await typeAfter(/a: x$/, '1');
+  await user.button('Dry run').click();
+  const respond = await user.delay(/fieldValidation=Strict$/);
+  await user.button('Apply').click();
+  await typeAfter(/a: x1$/, '2');
+  await user.link('Summary').click();
+  await user.link('Unsaved edit of ConfigMap pending').click();
+  await user.sees('The text is read-only');
+  await typeAfter(/a: x1$/, '3');
+  respond();
+  await user.sees('Nothing to apply');
+  await line(new RegExp(`resourceVersion: .${await field('configmap/pending', '.metadata.resourceVersion')}.$`)).waitFor();
+
+  await typeAfter(/a: x1$/, '');
+  await page.keyboard.press('Backspace');
+  await user.button('Dry run').click();
+  await user.button('Apply').click();
+  await user.sees(/^Applied\.$/);
+  assert.equal(await field('configmap/pending', '.data.a'), 'x');
+});
+
 test('a misspelled field is named with its line', async () => {
   await editConfigMap('typo');
   await typeAfter(/^kind: ConfigMap$/, '\nimutable: true');

@@ -3,7 +3,7 @@ import { defaultKeymap, history, historyKeymap } from '@codemirror/commands';
 import { yaml } from '@codemirror/lang-yaml';
 import { HighlightStyle, syntaxHighlighting } from '@codemirror/language';
 import { type Diagnostic, linter, lintGutter } from '@codemirror/lint';
-import { type EditorState, Transaction } from '@codemirror/state';
+import { Compartment, EditorState, Transaction } from '@codemirror/state';
 import { EditorView, highlightActiveLine, keymap, lineNumbers } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
 import { fieldsAt, type KindSchema } from './schema.js';
@@ -21,6 +21,7 @@ export interface EditorOptions {
 
 export interface Editor {
   setText(text: string): void;
+  setReadOnly(isReadOnly: boolean): void;
   destroy(): void;
 }
 
@@ -47,12 +48,14 @@ const theme = EditorView.theme({
 export function openEditor(host: HTMLElement, { text, schemaFor, onChange, onCursor }: EditorOptions): Editor {
   const root = host.shadowRoot ?? host.attachShadow({ mode: 'open' });
   const schemaAtCursor = ({ doc, selection }: EditorState) => schemaFor(documentAt(doc.toString(), selection.main.head));
+  const readOnly = new Compartment();
   const view = new EditorView({
     root,
     parent: root,
     doc: text,
     extensions: [
       ...[lineNumbers(), highlightActiveLine(), history(), yaml(), syntaxHighlighting(colors), theme, lintGutter()],
+      readOnly.of([]),
       keymap.of([...defaultKeymap, ...historyKeymap]),
       autocompletion({ icons: false, override: [async (context) => complete(context, await schemaAtCursor(context.state))] }),
       linter(({ state }) => lint(state.doc.toString(), schemaFor), { delay: 300 }),
@@ -73,6 +76,7 @@ export function openEditor(host: HTMLElement, { text, schemaFor, onChange, onCur
       if (changes !== undefined)
         view.dispatch({ changes, annotations: [Transaction.remote.of(true), Transaction.addToHistory.of(false)] });
     },
+    setReadOnly: (isReadOnly) => view.dispatch({ effects: readOnly.reconfigure(EditorState.readOnly.of(isReadOnly)) }),
     destroy: () => view.destroy(),
   };
 }

@@ -9,11 +9,12 @@ interface YamlEditorProps {
   readonly resource?: Resource;
   /** A new value replaces the editor's content. */
   readonly loaded: { readonly text: string };
+  readonly isReadOnly?: boolean;
   readonly onChange: (text: string) => void;
 }
 
 /** The editor, beside the documentation of the field under the cursor. */
-export function YamlEditor({ resource, loaded, onChange }: YamlEditorProps) {
+export function YamlEditor({ resource, loaded, isReadOnly = false, onChange }: YamlEditorProps) {
   const host = useRef<HTMLDivElement>(null);
   const [editor, setEditor] = useState<Editor>();
   const [error, setError] = useState<string>();
@@ -44,6 +45,7 @@ export function YamlEditor({ resource, loaded, onChange }: YamlEditorProps) {
 
   // A layout effect runs before the next keystroke, which would otherwise edit the previous text.
   useLayoutEffect(() => editor?.setText(loaded.text), [editor, loaded]);
+  useLayoutEffect(() => editor?.setReadOnly(isReadOnly), [editor, isReadOnly]);
 
   return (
     <div class="editor">

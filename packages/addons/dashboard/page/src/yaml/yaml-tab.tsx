@@ -21,6 +21,8 @@ interface Edit {
   readonly base: KubeObject;
   readonly baseText: string;
   readonly text: string;
+  /** While the text is being applied it is read-only, because a further edit would have an outdated base. */
+  readonly isApplying?: boolean;
 }
 
 /** The result of sending `text`. */
@@ -56,19 +58,21 @@ export function YamlTab({ resource, object, reload }: YamlTabProps) {
   const [loaded, setLoaded] = useState(draft);
   const [outcome, setOutcome] = useState<Outcome>();
   const [unapplied, setUnapplied] = useState<readonly DiffLine[]>();
+  const isApplying = draft?.isApplying === true;
+  // The user left this tab during Apply, and has returned.
+  const awaitsEarlierApply = isApplying && outcome?.is !== 'pending';
 
   // Load each new version of the object into the editor, unless the user has changed the text.
   useEffect(() => {
     void uneditedOf(object).then((next) => draftAt(place) === undefined && setLoaded(next));
-  }, [resourceVersion]);
+  }, [resourceVersion, awaitsEarlierApply]);
   if (loaded === undefined) return <p class="quiet">Loading…</p>;
 
+  const keep = (content: Edit) => setDraft(place, { title: `${resource.kind} ${name}`, base: content.base, content });
   const edit = (text: string) => {
     const { base, baseText } = draftAt<Edit>(place) ?? loaded;
-    setDraft(
-      place,
-      text === baseText ? undefined : { title: `${resource.kind} ${name}`, base, content: { base, baseText, text } },
-    );
+    if (text === baseText) setDraft(place, undefined);
+    else keep({ base, baseText, text });
   };
   const replaceText = (next: Edit, kept?: readonly DiffLine[]) => {
     setDraft(place, undefined);
@@ -86,21 +90,22 @@ export function YamlTab({ resource, object, reload }: YamlTabProps) {
     }
     if (dryRun) return { is: 'previewed', text, lines: await diffOf(result.before, result.after) };
 
-    const next = await uneditedOf(result.after);
-    const hasTypedSince = (draftAt<Edit>(place)?.text ?? text) !== text;
-    if (!hasTypedSince) replaceText(next);
+    replaceText(await uneditedOf(result.after));
     return { is: 'applied', text };
   };
   const send = (dryRun: boolean) => async () => {
     if (draft === undefined) return;
     const { text } = draft;
     setOutcome({ is: 'pending', text });
+    if (!dryRun) keep({ ...draft, isApplying: true });
     const refusal = ({ message }: Error): Outcome => ({ is: 'refused', text, message: refusalText(message, text) });
-    setOutcome(await outcomeOf(draft, dryRun).catch(refusal));
+    const result = await outcomeOf(draft, dryRun).catch(refusal);
+    if (!dryRun && draftAt(place) !== undefined) keep(draft);
+    setOutcome(result);
   };
 
   const isPreviewed = outcome?.is === 'previewed' && outcome.text === draft?.text;
-  const isIdle = draft === undefined || outcome?.is === 'pending';
+  const isIdle = draft === undefined || isApplying || outcome?.is === 'pending';
   return (
     <section class="yaml">
       <div class="bar">
@@ -114,7 +119,7 @@ export function YamlTab({ resource, object, reload }: YamlTabProps) {
           Discard
         </button>
         <span id="apply-hint" role="status" class={outcome?.is === 'applied' && draft === undefined ? 'fine' : 'quiet'}>
-          {!isPreviewed && hintOf(outcome, draft !== undefined)}
+          {!isPreviewed && hintOf(outcome, draft)}
         </span>
       </div>
       {outcome?.is === 'refused' && (
@@ -143,7 +148,7 @@ export function YamlTab({ resource, object, reload }: YamlTabProps) {
       )}
       {unapplied !== undefined && <Difference lines={unapplied} title="Your unapplied edit" />}
       {isPreviewed && <Difference lines={outcome.lines} title="Dry run result" />}
-      <YamlEditor resource={resource} loaded={loaded} onChange={edit} />
+      <YamlEditor resource={resource} loaded={loaded} isReadOnly={isApplying} onChange={edit} />
     </section>
   );
 }
@@ -155,10 +160,10 @@ function conflictText(paths: readonly string[]): string {
 }
 
 /** Why Apply is disabled. */
-function hintOf(outcome: Outcome | undefined, isEdited: boolean): string {
+function hintOf(outcome: Outcome | undefined, draft: Edit | undefined): string {
+  if (draft?.isApplying) return 'Applying. The text is read-only until the API server responds…';
   if (outcome?.is === 'pending') return 'Waiting for the API server…';
-  if (outcome?.is === 'applied') return isEdited ? 'Applied, without what you have typed since.' : 'Applied.';
-  if (!isEdited) return 'Nothing to apply: the text is unchanged.';
+  if (draft === undefined) return outcome?.is === 'applied' ? 'Applied.' : 'Nothing to apply: the text is unchanged.';
   if (outcome?.is === 'conflict') return 'To apply, load the latest version and repeat your edit.';
   if (outcome?.is === 'refused') return 'To apply, fix the error below and select Dry run again.';
   return 'To apply, select Dry run first.';
