@@ -87,9 +87,9 @@ function userRoutes(
   app.get('/scope', async (request) => ({ namespaces: await namespacesOf(user(request), client) }));
   historyRoutes(app, client, user);
   app.get('/raft/members', (request) => raftMembers(storeUrls, user(request)));
+  applicationRoutes(app, user);
 
   const openPorts = new Set<string>();
-  applicationRoutes(app, user, openPorts);
   app.get<{ Params: ExplainPath }>('/why/:plural/:namespace/:name', (request) => explain(request.params, user(request)));
   app.get<{ Querystring: { namespace?: string } }>(
     '/findings',

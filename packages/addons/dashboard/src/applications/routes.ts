@@ -1,5 +1,4 @@
 import type { ApiClient } from '@flotilla/client';
-import { diagnoseCluster } from '@flotilla/why';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { listApplications } from './members.js';
 import { applicationReport } from './report.js';
@@ -14,18 +13,11 @@ const schemaOf = (properties: object, required: readonly string[]) => ({
 });
 
 /** @param user returns the client with the request's credentials */
-export function applicationRoutes(
-  app: FastifyInstance,
-  user: (request: FastifyRequest) => ApiClient,
-  openPorts: Set<string>,
-): void {
+export function applicationRoutes(app: FastifyInstance, user: (request: FastifyRequest) => ApiClient): void {
   app.get<{ Querystring: Partial<Application> }>('/application-list', schemaOf({ namespace }, []), (request) =>
     listApplications(user(request), request.query.namespace),
   );
   app.get<{ Querystring: Application }>('/application-report', schemaOf({ namespace, name }, ['namespace', 'name']), (request) =>
     applicationReport(user(request), request.query, AbortSignal.timeout(recordsTimeoutMs)),
-  );
-  app.get<{ Querystring: Application }>('/namespace-findings', schemaOf({ namespace }, ['namespace']), (request) =>
-    diagnoseCluster(user(request), { namespace: request.query.namespace, openPorts }),
   );
 }

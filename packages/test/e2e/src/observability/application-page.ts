@@ -139,7 +139,7 @@ export function testApplicationPage(test: (title: string, body: () => Promise<vo
     assert.equal(await visitCart(), 'ok');
     await card(3).getByText('A rollback to release 1').waitFor();
     await card(2).getByText('withdrawn by a rollback').waitFor();
-    await page.getByText('No problems found').waitFor();
+    await page.getByText(/^No problems found in .* in namespace shop\.$/).waitFor();
     await page.close();
   });
 }

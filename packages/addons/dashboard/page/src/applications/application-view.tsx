@@ -65,7 +65,7 @@ function Sections({ namespace, report }: { readonly namespace: string; readonly 
 }
 
 function Problems({ namespace, members }: { readonly namespace: string; readonly members: readonly ObjectRef[] }) {
-  const { value, error } = usePoll<Report>(`/namespace-findings?${new URLSearchParams({ namespace })}`, everyMs);
+  const { value, error } = usePoll<Report>(`/findings?${new URLSearchParams({ namespace })}`, everyMs);
   const keys = new Set(members.map(keyOf));
   const findings = value?.findings.filter(({ affected }) => affected.some((ref) => keys.has(keyOf(ref)))) ?? [];
   const scope = value?.skipped.length === 0 ? 'its workloads and sites' : 'what you may read of it';
@@ -74,7 +74,7 @@ function Problems({ namespace, members }: { readonly namespace: string; readonly
       <h2>Problems</h2>
       {error !== undefined && <p class="problem">{`The check failed: ${error.message}`}</p>}
       {error === undefined && findings.length === 0 && (
-        <p class="quiet">{value === undefined ? 'Checking…' : `No problems found in ${scope}.`}</p>
+        <p class="quiet">{value === undefined ? 'Checking…' : `No problems found in ${scope} in namespace ${namespace}.`}</p>
       )}
       {findings.map((finding) => (
         <FindingCard key={finding.id} finding={finding} />
