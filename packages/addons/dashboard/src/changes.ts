@@ -1,7 +1,8 @@
 import { setMaxListeners } from 'node:events';
-import { hasReason, StatusError } from '@flotilla/api';
+import { hasReason, type KubernetesObject, StatusError } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
-import { type ApiClient, discoverAggregated, type ServedResource } from '@flotilla/client';
+import { type ApiClient, discoverAggregated, type ResourceClient, type ServedResource } from '@flotilla/client';
+import { kindsListedAtOnce } from './limits.js';
 import { ChangeLog, type ObjectChange } from './object-changes.js';
 
 export interface Period {
@@ -18,6 +19,8 @@ interface KindChanges {
   readonly gap?: 'forbidden' | 'ends' | { readonly message: string };
 }
 
+type Objects = ResourceClient<KubernetesObject>;
+
 /** They change all the time, and only report on other things. */
 const ignored: readonly string[] = ['/events', 'events.k8s.io/events', 'coordination.k8s.io/leases'];
 /** The API server sends a bookmark 2 s before a watch's timeout, and after all earlier events. It marks the end of the past. */
@@ -31,36 +34,63 @@ export async function changesIn(client: ApiClient, period: Period, signal: Abort
     .filter(({ group, plural, verbs }) => verbs.includes('watch') && !ignored.includes(`${group}/${plural}`))
     .filter(({ namespaced }) => namespaced || period.namespace === undefined);
 
-  const kinds = await Promise.all(
-    compared.map(async (resource) => ({ resource, ...(await changesOfKind(client, resource, period, signal).catch(gapOf)) })),
-  );
+  const kinds = await changesOfKinds(client, compared, period, signal);
   return { kinds: kinds.filter(({ changes, gap }) => changes.length > 0 || gap !== undefined), unavailable: [...failed.keys()] };
+}
+
+/** Each watch takes a second and holds little, so all run at once. Lists may be large, so only a few do. */
+export async function changesOfKinds(
+  client: ApiClient,
+  resources: readonly ServedResource[],
+  period: Period,
+  signal: AbortSignal,
+): Promise<readonly (KindChanges & { readonly resource: ServedResource })[]> {
+  const kinds = resources.map((resource) => ({ resource, objects: client.resource(resource) }));
+  const watched = await Promise.all(
+    kinds.map(async (kind) => ({ ...kind, writes: await writesOf(kind.objects, period, signal).catch(gapOf) })),
+  );
+
+  const found: (KindChanges & { readonly resource: ServedResource })[] = [];
+  for (let first = 0; first < watched.length; first += kindsListedAtOnce) {
+    const batch = watched.slice(first, first + kindsListedAtOnce).map(async ({ resource, objects, writes }) => {
+      if (writes !== undefined && 'changes' in writes) return { resource, ...writes };
+      return { resource, ...(await compare(objects, writes, period, signal).catch(gapOf)) };
+    });
+    found.push(...(await Promise.all(batch)));
+  }
+  return found;
 }
 
 function gapOf(error: unknown): KindChanges {
   return { changes: [], gap: hasReason(error, 'Forbidden') ? 'forbidden' : { message: errorMessage(error) } };
 }
 
-async function changesOfKind(
-  client: ApiClient,
-  resource: ServedResource,
-  { revision, namespace }: Period,
-  signal: AbortSignal,
-): Promise<KindChanges> {
-  const objects = client.resource(resource);
+/** @returns undefined if the API server does not replay them */
+async function writesOf(objects: Objects, { revision, namespace }: Period, signal: AbortSignal): Promise<ChangeLog | undefined> {
+  const log = new ChangeLog();
   const start = { namespace, signal, resourceVersion: String(revision) };
-  const log = new ChangeLog((await objects.list({ ...start, resourceVersionMatch: 'Exact' })).items);
-
   try {
     for await (const event of objects.watch({ ...start, allowWatchBookmarks: true, timeoutSeconds: watchSeconds })) {
-      if (event.type === 'BOOKMARK') return { changes: log.changes() };
+      if (event.type === 'BOOKMARK') return log;
       log.record(event.object, event.type === 'DELETED');
     }
   } catch (error) {
     // The API server replays only so many writes, and a user may be allowed to list but not to watch.
     if (!(error instanceof StatusError && [403, 410].includes(error.code))) throw error;
   }
+  return undefined;
+}
 
-  log.recordEnd((await objects.list({ namespace, signal })).items);
-  return { changes: log.changes(), gap: 'ends' };
+async function compare(
+  objects: Objects,
+  writes: ChangeLog | undefined,
+  { revision, namespace }: Period,
+  signal: AbortSignal,
+): Promise<KindChanges> {
+  if (writes?.isEmpty) return { changes: [] };
+  const { items } = await objects.list({ namespace, signal, resourceVersion: String(revision), resourceVersionMatch: 'Exact' });
+  if (writes !== undefined) return { changes: writes.changesSince(items) };
+
+  const atEnd = await objects.list({ namespace, signal });
+  return { changes: ChangeLog.between(items, atEnd.items).changesSince(items), gap: 'ends' };
 }

@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import type { KubernetesObject } from '@flotilla/api';
+import type { ApiClient, ServedResource } from '@flotilla/client';
+import { changesOfKinds } from './changes.js';
+import { kindsListedAtOnce } from './limits.js';
 import { ChangeLog } from './object-changes.js';
 import { revisionBefore } from './revisions.js';
 
@@ -22,12 +26,12 @@ const pod = (uid: string, image: string, phase = 'Running') =>
 const atStart = [pod('same', 'a', 'Pending'), pod('edited', 'a'), pod('back', 'a'), pod('old', 'a')];
 
 test('every write but that of a status is reported, and a deleted object with its last content', () => {
-  const log = new ChangeLog(atStart);
+  const log = new ChangeLog();
   const writes = [pod('same', 'a'), pod('edited', 'b'), pod('back', 'b'), pod('back', 'a'), pod('fresh', 'a'), pod('brief', 'a')];
   for (const object of writes) log.record(object, false);
   for (const object of [pod('brief', 'b'), pod('old', 'b')]) log.record(object, true);
 
-  assert.deepEqual(log.changes(), [
+  assert.deepEqual(log.changesSince(atStart), [
     { kind: 'changed', before: pod('edited', 'a'), after: pod('edited', 'b') },
     { kind: 'changed back', before: pod('back', 'a'), after: pod('back', 'b') },
     { kind: 'new', after: pod('fresh', 'a') },
@@ -37,10 +41,32 @@ test('every write but that of a status is reported, and a deleted object with it
 });
 
 test('without the writes, the two ends of the period are compared', () => {
-  const log = new ChangeLog(atStart);
-  log.recordEnd([pod('same', 'a'), pod('edited', 'b'), pod('back', 'a'), pod('fresh', 'a')]);
+  const log = ChangeLog.between(atStart, [pod('same', 'a'), pod('edited', 'b'), pod('back', 'a'), pod('fresh', 'a')]);
   assert.deepEqual(
-    log.changes().map(({ kind, before, after }) => `${kind} ${(after ?? before)?.metadata.uid}`),
+    log.changesSince(atStart).map(({ kind, before, after }) => `${kind} ${(after ?? before)?.metadata.uid}`),
     ['changed edited', 'gone old', 'new fresh'],
   );
+});
+
+test('only the kinds that had writes are listed, a few at a time', async () => {
+  const lists = { total: 0, open: 0, most: 0 };
+  const resource = ({ plural }: ServedResource) => ({
+    async *watch() {
+      if (plural === 'written') yield { type: 'MODIFIED', object: pod('edited', 'b') };
+      yield { type: 'BOOKMARK' };
+    },
+    async list() {
+      lists.total++;
+      lists.most = Math.max(lists.most, ++lists.open);
+      await setImmediate();
+      lists.open--;
+      return { items: atStart };
+    },
+  });
+  const resources = Array.from({ length: 60 }, (_, i) => ({ plural: i < 20 ? 'written' : 'idle' }) as ServedResource);
+  const period = { revision: 1, namespace: undefined };
+  const kinds = await changesOfKinds({ resource } as unknown as ApiClient, resources, period, new AbortController().signal);
+
+  assert.deepEqual(lists, { total: 20, open: 0, most: kindsListedAtOnce });
+  assert.equal(kinds.filter(({ changes }) => changes[0]?.kind === 'changed').length, 20);
 });

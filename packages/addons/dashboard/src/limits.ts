@@ -2,6 +2,8 @@
 export const apiClientsMax = 100;
 /** How many namespaces are checked at a time for a user's access. */
 export const accessReviewsAtOnce = 20;
+/** How many kinds a request for changes lists at a time. Each list is held whole. */
+export const kindsListedAtOnce = 4;
 /** After this long, a store member is shown as unreachable. */
 export const memberTimeoutMs = 800;
 /** The limit for JSON request bodies. The largest is a sign-in code or token of a few kilobytes. */

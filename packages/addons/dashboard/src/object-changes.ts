@@ -10,43 +10,42 @@ export interface ObjectChange {
 }
 
 interface Trace {
-  readonly first: KubernetesObject | undefined;
-  last: KubernetesObject;
-  /** The last version whose desired state differed from the first. */
-  lastDifferent?: KubernetesObject;
-  isGone: boolean;
+  readonly last: KubernetesObject;
+  /** The last version whose desired state differed from that of `last`. */
+  readonly previous: KubernetesObject | undefined;
+  readonly isGone: boolean;
 }
 
 /** Sums up the writes to the objects of one kind. Changes of a status alone are ignored. */
 export class ChangeLog {
-  readonly #atStart: ReadonlyMap<string | undefined, KubernetesObject>;
   readonly #traces = new Map<string | undefined, Trace>();
 
-  constructor(atStart: readonly KubernetesObject[]) {
-    this.#atStart = new Map(atStart.map((object) => [object.metadata.uid, object]));
+  /** The log of a period whose single writes are unknown. */
+  static between(atStart: readonly KubernetesObject[], atEnd: readonly KubernetesObject[]): ChangeLog {
+    const log = new ChangeLog();
+    for (const object of atStart) log.record(object, true);
+    for (const object of atEnd) log.record(object, false);
+    return log;
+  }
+
+  get isEmpty(): boolean {
+    return this.#traces.size === 0;
   }
 
   record(object: KubernetesObject, isDeletion: boolean): void {
-    const { uid } = object.metadata;
-    const trace = this.#traces.get(uid) ?? { first: this.#atStart.get(uid), last: object, isGone: false };
-    this.#traces.set(uid, trace);
-    trace.last = object;
-    trace.isGone = isDeletion;
-    if (trace.first !== undefined && wanted(trace.first) !== wanted(object)) trace.lastDifferent = object;
+    const { last, previous } = this.#traces.get(object.metadata.uid) ?? {};
+    const isDifferent = last !== undefined && wanted(last) !== wanted(object);
+    this.#traces.set(object.metadata.uid, { last: object, previous: isDifferent ? last : previous, isGone: isDeletion });
   }
 
-  /** Records the final state, for a period whose single writes are unknown. */
-  recordEnd(atEnd: readonly KubernetesObject[]): void {
-    for (const object of this.#atStart.values()) this.record(object, true);
-    for (const object of atEnd) this.record(object, false);
-  }
-
-  changes(): readonly ObjectChange[] {
-    return [...this.#traces.values()].flatMap(({ first, last, lastDifferent, isGone }): ObjectChange[] => {
+  changesSince(atStart: readonly KubernetesObject[]): readonly ObjectChange[] {
+    const firsts = new Map(atStart.map((object) => [object.metadata.uid, object]));
+    return [...this.#traces].flatMap(([uid, { last, previous, isGone }]): ObjectChange[] => {
+      const first = firsts.get(uid);
       if (isGone) return [{ kind: first === undefined ? 'came and went' : 'gone', before: last }];
       if (first === undefined) return [{ kind: 'new', after: last }];
-      if (lastDifferent === undefined) return [];
-      return [{ kind: lastDifferent === last ? 'changed' : 'changed back', before: first, after: lastDifferent }];
+      if (wanted(first) !== wanted(last)) return [{ kind: 'changed', before: first, after: last }];
+      return previous === undefined ? [] : [{ kind: 'changed back', before: first, after: previous }];
     });
   }
 }
