@@ -5,6 +5,8 @@ import { type LogLine, parseLogLine } from './log-lines.js';
 
 /** How much of a log is shown at first. */
 export const tailLines = 500;
+/** How many lines the page keeps. A new connection asks for as many, so that it leaves no gap in them. */
+export const linesMax = 5_000;
 const retryMs = 2_000;
 
 export interface FollowOptions {
@@ -12,6 +14,8 @@ export interface FollowOptions {
   /** Reads each container's previous run instead of following the current one. */
   readonly previous: boolean;
   readonly add: (line: LogLine) => void;
+  /** Sets the current error in reading one source, or clears it. */
+  readonly report: (source: string, error: string | undefined) => void;
 }
 
 /** One container's log, across its restarts and lost connections. */
@@ -29,7 +33,6 @@ class PodFollower {
   readonly #path: string;
   readonly #options: FollowOptions;
   readonly #sources = new Map<string, Source>();
-  readonly #reported = new Set<string>();
   readonly #stop = new AbortController();
   #retry: ReturnType<typeof setTimeout> | undefined;
   #version: string | undefined;
@@ -49,11 +52,13 @@ class PodFollower {
     this.#stop.abort();
     clearTimeout(this.#retry);
     for (const source of this.#sources.values()) source.socket?.close();
+    for (const container of ['', ...this.#sources.keys()]) this.#report(container, undefined);
   }
 
   async #sync(): Promise<void> {
     try {
       const pod = await api(this.#path, { signal: this.#stop.signal });
+      this.#report('', undefined);
       const { initContainerStatuses = [], containerStatuses = [] }: PodStatus = pod['status'] ?? {};
       for (const container of [...initContainerStatuses, ...containerStatuses]) this.#open(container);
     } catch (error) {
@@ -75,13 +80,14 @@ class PodFollower {
 
     const query = new URLSearchParams({ container: name, timestamps: 'true', previous: String(previous) });
     const path = `${this.#path}/log?${query}`;
-    const opened = socket(`/k8s${path}&tailLines=${tailLines}&follow=${!previous}`);
+    const opened = socket(`/k8s${path}&tailLines=${source.newest === '' ? tailLines : linesMax}&follow=${!previous}`);
     source.socket = opened;
 
     const shownUpTo = source.newest;
     const flush = readLines(opened, (text) => {
       const line = parseLogLine(this.#name, name, text);
-      if (line.time !== '' && line.time <= shownUpTo) return;
+      if (line.time === '') return this.#report(name, line.text);
+      if (line.time <= shownUpTo) return;
       if (line.time > source.newest) source.newest = line.time;
       add(line);
     });
@@ -89,6 +95,7 @@ class PodFollower {
     let wasAccepted = false;
     opened.onopen = () => {
       wasAccepted = true;
+      this.#report(name, undefined);
     };
     opened.onclose = () => {
       source.socket = undefined;
@@ -110,15 +117,18 @@ class PodFollower {
     }
   }
 
-  /** Shows each error once. After a rejected request, only a change of the pod causes another attempt. */
+  /** After a rejected request, only a change of the pod causes another attempt. */
   #fail(container: string, error: unknown): void {
     const code = error instanceof ApiError ? error.code : undefined;
     if (this.#stop.signal.aborted || code === 404) return;
     if (code === undefined || code === 429 || code >= 500) this.#syncLater();
 
-    const text = `Cannot read the log: ${(error as Error).message}`;
-    if (!this.#reported.has(text)) this.#options.add({ pod: this.#name, container, time: '', text });
-    this.#reported.add(text);
+    this.#report(container, `Cannot read the log: ${(error as Error).message}`);
+  }
+
+  /** @param container empty for the pod itself */
+  #report(container: string, error: string | undefined): void {
+    this.#options.report(`${this.#name}/${container}`, error);
   }
 
   #syncLater(): void {

@@ -1,10 +1,10 @@
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { KubeObject } from '../api/api.js';
 import { countText, isPods, type Resource, resourceOf } from '../api/resources.js';
-import { tailLines } from './log-follower.js';
+import { linesMax, tailLines } from './log-follower.js';
 import { containing, type LogLine, mergeLines } from './log-lines.js';
 import { goneLinesMax, goneLogs, type LogQuery, wholeLogs } from './read-logs.js';
-import { linesMax, podsMax, useLines, usePods } from './use-log-lines.js';
+import { podsMax, useLines, usePods } from './use-log-lines.js';
 
 /** The debounce delay of the search box. */
 const typedMs = 300;

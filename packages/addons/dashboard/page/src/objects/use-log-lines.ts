@@ -4,11 +4,10 @@ import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { KubeObject, ObjectMeta } from '../api/api.js';
 import { isPods, type Resource } from '../api/resources.js';
 import { useLiveTable } from '../tables/use-live-table.js';
-import { LogFollower } from './log-follower.js';
+import { LogFollower, linesMax } from './log-follower.js';
 import { byTime, type LogLine } from './log-lines.js';
 import { podSelectorOf } from './relations.js';
 
-export const linesMax = 5_000;
 export const podsMax = 20;
 const errorsMax = 3;
 
@@ -30,7 +29,7 @@ export function usePods(
   }, [table.version.value, table.error.value, object]);
 }
 
-/** The lines of the pods' logs in the order of time, and the errors in reading them. Those of a pod stay when it is deleted. */
+/** The lines of the pods' logs in the order of time, and the errors in reading them. A pod's lines stay when it is deleted. */
 export function useLines(
   pods: Resource,
   chosen: readonly ObjectMeta[],
@@ -42,11 +41,9 @@ export function useLines(
 
   useEffect(() => {
     setLines([]);
-    setErrors([]);
     let waiting: LogLine[] = [];
     let frame = 0;
     const add = (line: LogLine) => {
-      if (line.time === '') return setErrors((before) => [...new Set([...before, line.text])].slice(-errorsMax));
       // A hidden tab gets no frames.
       if (waiting.push(line) > 2 * linesMax) waiting = waiting.slice(-linesMax);
       frame ||= requestAnimationFrame(() => {
@@ -57,7 +54,15 @@ export function useLines(
       });
     };
 
-    const created = new LogFollower({ pods, previous, add });
+    const current = new Map<string, string>();
+    const report = (source: string, error: string | undefined) => {
+      if (current.get(source) === error) return;
+      if (error === undefined) current.delete(source);
+      else current.set(source, error);
+      setErrors([...new Set(current.values())].slice(-errorsMax));
+    };
+
+    const created = new LogFollower({ pods, previous, add, report });
     setFollower(created);
     return () => {
       created.follow([]);
