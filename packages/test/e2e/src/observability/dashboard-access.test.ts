@@ -70,7 +70,8 @@ test('a refused token gets a message, and the deep link stays', async (t) => {
   await guest.link('brief').waitFor();
 
   // The API server remembers a revoked token for some seconds.
-  await guest.page.route('**/k8s/**', (route) => route.fulfill({ status: 401 }));
+  // Only pods are refused, so that no poll ends the session before the click.
+  await guest.page.route(/\/k8s\/api\/v1\/namespaces\/access\/pods\?/, (route) => route.fulfill({ status: 401 }));
   await guest.link('Pods').click();
   await guest.sees('Your session has expired or was revoked. Sign in again.');
   assert.match(guest.page.url(), /\/pods\?ns=access$/);

@@ -110,7 +110,7 @@ test("a Service's summary follows its pods, and a filter selects labels exactly"
   await related('new').waitFor();
   await related('old').waitFor({ state: 'detached' });
 
-  await user.link('Pods').click();
+  await user.open('/list/core/v1/pods?ns=claims');
   await user.type(page.getByLabel('Filter'), 'app=web');
   await eventually('one pod matches', async () => assert.deepEqual(await names(), ['new']));
 });
