@@ -70,7 +70,8 @@ test('a refused token gets a message, and the deep link stays', async (t) => {
   await guest.link('brief').waitFor();
 
   // The API server remembers a revoked token for some seconds.
-  await guest.page.route('**/k8s/**', (route) => route.fulfill({ status: 401 }));
+  // Only pods are refused, so that no poll ends the session before the click.
+  await guest.page.route(/\/k8s\/api\/v1\/namespaces\/access\/pods\?/, (route) => route.fulfill({ status: 401 }));
   await guest.link('Pods').click();
   await guest.sees('Your session has expired or was revoked. Sign in again.');
   assert.match(guest.page.url(), /\/pods\?ns=access$/);
@@ -104,6 +105,18 @@ test('the editor of one namespace lands in it, and can use search, Changes and H
   await editor.button('History').click();
   await editor.page.getByRole('status').getByText(/^\d+$/).waitFor();
   await assertNoDenial();
+});
+
+test('a user whose namespaces are unknown types one, and can list and search in it', async (t) => {
+  const typist = await stranger(t);
+  await typist.page.route('**/scope', (route) => route.fulfill({ json: { namespaces: [] } }));
+  await kubectl('create', 'configmap', 'typed');
+  await typist.open('/list/core/v1/configmaps');
+  await submit(typist, await tokenOf('typist', 'view'));
+  await typist.type(typist.page.getByPlaceholder('Namespace'), 'access\n');
+  await typist.link('typed').waitFor();
+  await typist.type(typist.page.getByLabel('Find anything'), 'typed');
+  await typist.page.getByRole('option', { name: 'ConfigMap typed access' }).waitFor();
 });
 
 test('a viewer of all namespaces can use Changes, and is told why there is no terminal', requires(releaseRun), async (t) => {
