@@ -115,7 +115,13 @@ test('a copy takes nothing from the original, and runs only what its printed com
 
   const text = JSON.stringify(copied, (key, value) => (/^managedFields$|last-applied|copy-of$/.test(key) ? undefined : value));
   assert.doesNotMatch(text, /"site|nodePort|203\.0\.113|example\.com|"nfs"|hostPort|hostNetwork|volumeName|production/);
-  for (const kept of ['"staging/shop"', 'the_web', '"suspend":true', '"storageClassName":"standard"', 'pod-security.kubernetes.io/warn'])
+  for (const kept of [
+    '"staging/shop"',
+    'the_web',
+    '"suspend":true',
+    '"storageClassName":"standard"',
+    'pod-security.kubernetes.io/warn',
+  ])
     assert.ok(text.includes(kept), kept);
   for (const warned of [/nfs volume share/, /agent gets no hostPort/, /no data for claim static/]) assert.match(warnings, warned);
   assert.match(steps, /name a Service in site.*: Secret app$/m);
