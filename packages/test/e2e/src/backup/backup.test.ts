@@ -166,7 +166,8 @@ test('a copy has the data in volumes of its own, runs only what is started, and 
   await deploy('backup');
   await eventually('the new pod runs', () => inPod('echo original >/data/file; cat /disk/file'));
   await backup('create', file);
-  const versions = () => cluster.kubectl(['get', 'deploy,svc,pvc,secrets', '-o', 'jsonpath={..resourceVersion}']);
+  const versions = () =>
+    cluster.kubectl(['get', 'deploy,svc,pvc,secrets', '-o', 'jsonpath={.items[*].metadata.resourceVersion}']);
   const before = await versions();
 
   const inCopy = (...args: readonly string[]) => cluster.kubectl(['-n', 'backup-copy', ...args]);

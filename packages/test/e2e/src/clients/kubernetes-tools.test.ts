@@ -68,6 +68,8 @@ describe('third-party Kubernetes tools', () => {
   });
   after(async () => {
     await cluster?.kubectl(['delete', 'namespace', 'flux-system', '--ignore-not-found', '--wait=false']);
+    // Flux adds its permissions to the built-in roles, which later files use.
+    await cluster?.kubectl(['delete', 'clusterroles', '--selector=app.kubernetes.io/part-of=flux']);
     await cluster?.wipe();
     if (folder !== undefined) await rm(folder, { recursive: true, force: true });
   });
