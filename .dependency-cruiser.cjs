@@ -64,7 +64,7 @@ const directoryLayers = {
 
   'cluster-sim': [['faults'], ['checks'], ['workload']],
 
-  deploy: [['input', 'record', 'wait'], ['plan'], ['site'], ['run']],
+  deploy: [['input', 'record', 'wait'], ['plan'], ['compose', 'site'], ['run'], ['set']],
 
   machine: [
     ['config', 'distribution', 'waiting'],
@@ -97,7 +97,7 @@ const directoryLayers = {
 
   dns: [['wire'], ['cluster', 'forward', 'server'], ['custom']],
 
-  e2e: [['harness'], ['repetition', 'systemd', 'workloads'], ['soak']],
+  e2e: [['harness'], ['observability', 'repetition', 'systemd', 'workloads'], ['soak']],
 
   gateway: [
     ['forward'],

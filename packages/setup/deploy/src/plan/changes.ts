@@ -2,9 +2,9 @@ import { equalJson, isRecord, type KubernetesObject, readJson } from '@flotilla/
 import { lastAppliedAnnotation } from '@flotilla/cluster';
 import { annotationOf, fieldAt, recordAt } from '../objects.js';
 import { applicationAnnotation } from '../record/application.js';
+import { setKeysAnnotation } from '../record/set-marks.js';
 import { pinnedImagesAnnotation } from './adopted-jobs.js';
 import { checksumKeyAnnotation, checksumsAnnotation } from './checksums.js';
-import { setKeysAnnotation } from './set-keys.js';
 
 type Path = readonly string[];
 

@@ -2,24 +2,20 @@
 
 import type { KubernetesObject } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
-import { annotationOf, isConfiguration, nameIn, recordAt, withAnnotation, withField } from '../objects.js';
+import { isConfiguration, nameIn, recordAt, withAnnotation, withField } from '../objects.js';
 import type { Located } from '../record/application.js';
-import type { SessionOptions } from '../run/with-session.js';
+import { setKeysAnnotation, setKeysOf } from '../record/set-marks.js';
 import type { Wanted } from './step.js';
 
-/** On a Secret or ConfigMap: the keys that `--set` or `--unset` has changed, and that the files have not caught up with. */
-export const setKeysAnnotation = 'flotilla.local/set-keys';
-
-export interface SetKeysOptions extends Pick<SessionOptions, 'ask' | 'isDryRun'> {
+export interface SetKeysOptions {
+  readonly isDryRun: boolean;
+  /** Undefined if the command does not run in a terminal. */
+  readonly ask?: ((question: string) => Promise<boolean>) | undefined;
   /** Whether keys that have changed keep their current values, or get those of the files or the earlier release. */
   readonly secrets?: 'restore' | 'keep' | undefined;
 }
 
 type Written = Located & Pick<Wanted, 'object'>;
-
-export function setKeysOf(object: KubernetesObject | undefined): readonly string[] {
-  return annotationOf(object, setKeysAnnotation)?.match(/[^,]+/g) ?? [];
-}
 
 export function dataOf(object: unknown): ReadonlyMap<string, unknown> {
   return new Map(Object.entries(recordAt(object, 'data')));

@@ -1,8 +1,8 @@
 import { isRecord, type KubernetesObject, type Persisted, readJson, threeWayPatch } from '@flotilla/api';
 import { lastAppliedAnnotation } from '@flotilla/cluster';
 import { annotationOf, fieldAt, isCustom, kindOf, type Named, recordAt, withField } from '../objects.js';
-import { setKeysAnnotation, setKeysOf } from '../plan/set-keys.js';
 import { applicationAnnotation } from './application.js';
+import { setKeysAnnotation, setKeysOf } from './set-marks.js';
 
 /** Maps in which other programs keep keys of their own. */
 const sharedMaps = [['metadata', 'labels'], ['metadata', 'annotations'], ['data'], ['binaryData']] as const;

@@ -18,7 +18,8 @@ import {
   withField,
 } from '../objects.js';
 import { checksumKeyAnnotation } from '../plan/checksums.js';
-import { dataOf, setKeysAnnotation, setKeysOf } from '../plan/set-keys.js';
+import { dataOf } from '../plan/set-keys.js';
+import { setKeysAnnotation, setKeysOf } from '../record/set-marks.js';
 import { lastAppliedOf, snapshotOf } from '../record/snapshot.js';
 import { type Live, readLive, type Session } from '../session.js';
 import type { Assignment } from './assignments.js';
