@@ -9,7 +9,7 @@ import { removeEntry } from './pinned/walk-tree.js';
 // A fill has three steps, and needs no lock between the nodes that share a volume:
 // 1. Copy into a draft, a directory of the volume. A draft is never data, and anyone may discard it.
 // 2. Rename the draft to `completeName`. That fails if another copy was first, or has discarded the draft.
-// 3. Discard all other drafts, and move the entries up. Whoever finds a complete copy does this, also after a crash.
+// 3. Discard all other drafts, and move the entries up. Any start that finds a complete copy does this, also after a crash.
 // Later versions must understand both names.
 const draftPrefix = '.flotilla-fill-draft-';
 const completeName = '.flotilla-fill-complete';

@@ -180,6 +180,12 @@ describe('the plan', { concurrency: true }, () => {
   });
 });
 
+test('a rollback in a namespace without releases names those that have some', async () => {
+  const app = await newNamespace();
+  await ok(app.deploy([secret({ A: '1' })]));
+  assert.match(await app.rollBack(undefined, { namespace: 'kube-public' }), new RegExp(`with -n: .*${app.namespace}\\b`));
+});
+
 describe('a stated order', { concurrency: true }, () => {
   const after = (names: string, more = {}) => ({ annotations: { 'flotilla.local/after': names, ...more } });
   const neverReady = { pod: { readinessGates: [{ conditionType: 'example.com/never' }] } };

@@ -40,7 +40,7 @@ export function ActionBar({ resource, object, reload }: ActionBarProps) {
     if (answer === null) return;
     if (!/^\d{1,9}$/.test(answer.trim()))
       return setSaid({
-        text: `Not scaled: “${answer}” is not a number of replicas. Enter a whole number, such as 0 or 3.`,
+        text: `Not scaled: “${answer}” is not a number of replicas. Enter an integer, such as 0 or 3.`,
         isError: true,
       });
     const replicas = Number(answer);
