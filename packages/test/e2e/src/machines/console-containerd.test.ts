@@ -1,12 +1,12 @@
 // @test tier=release cluster=large
-// @test reads=packages/docs/applications/first-application.md
+// @test reads=packages/docs/applications/first-*.md
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileRequires, program } from '@flotilla/testing';
-import { dockerWithFirstApplication, writeFirstApplication } from '../harness/first-application.js';
+import { dockerWithFirstApplication, writeFirstManifests } from '../harness/first-application.js';
 import { TestMachines } from '../harness/machines.js';
 import { machineHosts } from '../harness/requirements.js';
 
@@ -15,7 +15,7 @@ const { test } = fileRequires(machineHosts, program('busybox', 'containerd', 'sc
 test('on containerd, a console loses no output, and passes on input and the exit code', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-console-'));
   t.after(() => rmSync(folder, { recursive: true }));
-  writeFirstApplication(folder);
+  writeFirstManifests(folder);
   writeFileSync(join(folder, 'docker'), await dockerWithFirstApplication(folder), { mode: 0o755 });
 
   const machines = await TestMachines.start('cp1');

@@ -1,5 +1,5 @@
 // @test tier=release cluster=small
-// @test reads=packages/docs/operate/daily-tasks.md,packages/docs/applications/first-application.md
+// @test reads=packages/docs/operate/daily-tasks.md,packages/docs/applications/first-*.md
 
 import assert from 'node:assert/strict';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path';
 import { eventually, feature, fileRequires, program } from '@flotilla/testing';
 import { flotilla, TestCluster } from '../harness/cluster.js';
 import { output } from '../harness/command.js';
-import { firstApplication, writeFirstApplication } from '../harness/first-application.js';
+import { firstManifests, writeFirstManifests } from '../harness/first-application.js';
 import { buildPostgresImage, postgresServer } from '../harness/postgres-image.js';
 import { docsBlock } from '../harness/readme.js';
 import { namespaceHosts } from '../harness/requirements.js';
@@ -47,10 +47,12 @@ before(async () => {
     writeFileSync(join(cwd, 'kubeconfig'), stdout, { mode: 0o600 });
   }
 
-  writeFirstApplication(cwd);
-  writeFileSync(join(cwd, 'myapp/site.yaml'), firstApplication('kind: Ingress').split('---').slice(0, 2).join('---'));
-  writeFileSync(join(cwd, 'myapp/backend.yaml'), firstApplication('kind: StatefulSet'));
-  await sh(firstApplication('openssl rand'));
+  writeFirstManifests(cwd);
+  const withoutIngress = firstManifests('kind: Ingress').split('---').slice(0, 2).join('---');
+  const withSecret = withoutIngress.replace(/^( +)image: .*$/m, '$&\n$1envFrom: [{ secretRef: { name: myapp } }]');
+  writeFileSync(join(cwd, 'myapp/site.yaml'), withSecret);
+  writeFileSync(join(cwd, 'myapp/backend.yaml'), firstManifests('kind: StatefulSet'));
+  await sh(firstManifests('openssl rand'));
   await sh('flotilla deploy -f myapp --secret myapp=myapp/.env --secret db=myapp/db.env');
 });
 after(async () => {

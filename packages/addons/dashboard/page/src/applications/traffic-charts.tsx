@@ -27,7 +27,8 @@ export function TrafficCharts({ traffic: { total, minutes }, ...timeline }: Time
         title="Requests"
         summary={countText(total.requests)}
         unit="Bars: per minute"
-        {...{ minutes, ...timeline }}
+        minutes={minutes}
+        {...timeline}
         valueOf={({ requests }) => requests}
         textOf={countText}
       />
@@ -35,7 +36,8 @@ export function TrafficCharts({ traffic: { total, minutes }, ...timeline }: Time
         title="Server errors"
         summary={total.errors === 0 ? '0' : `${countText(total.errors)} (${share} %)`}
         unit="Bars: per minute"
-        {...{ minutes, ...timeline }}
+        minutes={minutes}
+        {...timeline}
         valueOf={({ errors }) => errors}
         textOf={countText}
         isWrong
@@ -44,7 +46,8 @@ export function TrafficCharts({ traffic: { total, minutes }, ...timeline }: Time
         title="Latency"
         summary={`half ${boundText(total.medianSeconds)}, 95 % ${boundText(total.p95Seconds)}`}
         unit="Bars: 95th percentile, rounded up"
-        {...{ minutes, ...timeline }}
+        minutes={minutes}
+        {...timeline}
         valueOf={({ p95Seconds }) => p95Seconds ?? 2 * slowestSeconds}
         textOf={(seconds) => (seconds > slowestSeconds ? `> ${slowestSeconds} s` : secondsText(seconds))}
       />
