@@ -35,7 +35,7 @@ export const benchComposeFile: Command = benchmark('compose-file', measure)
 function projectOf(count: number): object {
   const server = {
     command: ['sh', '-c', 'httpd -p 8080; trap exit TERM; sleep 999 & wait'],
-    healthcheck: { test: 'nc -z localhost 8080', interval: '1s' },
+    healthcheck: { test: 'nc 127.0.0.1 8080 </dev/null', interval: '1s' },
   };
   const app = { ...server, image: 'app', depends_on: { migrate: { condition: 'service_completed_successfully' } } };
   return {
