@@ -15,6 +15,7 @@ import { type Pebble, startPebble } from '@flotilla/process/testing';
 import { eventually, feature, fileRequires, findProgram, isolatedNetwork, program, systemChanges } from '@flotilla/testing';
 import { checkout } from '../harness/checkout.js';
 import { output } from '../harness/command.js';
+import { assertDailyCommands } from '../harness/daily-commands.js';
 import { DockerEngine } from '../harness/docker-engine.js';
 import { TestMachines } from '../harness/machines.js';
 import { postgresLayer, pushPostgres } from '../harness/postgres-image.js';
@@ -206,4 +207,9 @@ test('a broken release is taken back, and fails no request', async (t) => {
   assert.deepEqual(versions, ['2']);
   assert.equal(await images(), good);
   await hasAllOrders('|new');
+});
+
+test('a user of one namespace opens a console and follows a log from the workstation', async () => {
+  await assertDailyCommands(sh, 'db');
+  assert.match(await sh("flotilla run -n shop deployment/web -- psql -tA -c 'select 6 * 7'"), /^42$/m);
 });
