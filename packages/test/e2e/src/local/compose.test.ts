@@ -8,6 +8,7 @@ import { eventually, fileRequires, releaseRun, requires, systemChanges } from '@
 import { checkout } from '../harness/checkout.js';
 import { output } from '../harness/command.js';
 import { type ComposeProject, useComposeProject } from '../harness/compose-project.js';
+import { assertDailyCommands } from '../harness/daily-commands.js';
 import { firstApplication, firstManifests, writeFirstApplication, writeFirstManifests } from '../harness/first-application.js';
 import { kubectlBinaries } from '../harness/kubectl.js';
 import { docsBlock } from '../harness/readme.js';
@@ -216,6 +217,9 @@ describe('docker compose up', () => {
 
     assert.match(await onWorkstation(firstApplication('admin-external.conf')), /http:\/\/shop\.localhost:30081/);
     assert.equal(await project.shell(firstApplication('curl --fail')), firstApplication('<h1>'));
+
+    const environment = 'export KUBECONFIG=$PWD/kubeconfig PATH=$1/scripts:$PATH; cd shop';
+    await assertDailyCommands((script) => project.shell(`${environment}; ${script}`, checkout), 'web');
   });
 
   test('no request fails after any one host has stopped', requires(releaseRun), async () => {
