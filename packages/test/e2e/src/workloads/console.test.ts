@@ -220,3 +220,44 @@ test('logs -f follows a workload through a release, and run keeps to that releas
   );
   assert.equal((await shell('run', 'deploy/web', 'echo $VERSION')).stdout, 'v2\n');
 });
+
+test('a restart of the API server ends a console with an error, and loses no followed line', requires(releaseRun), async (t) => {
+  const server = await cluster.process(({ component }) => component === 'apiserver');
+  await apply(cronJob('counter', 'for i in $(seq 100); do echo $i; sleep 0.2; done'));
+  const session = await start(t, argsOf('run', 'deploy/web', '--', 'sh', '-c', 'echo up; exec sleep 1000'), /up/);
+  const job = await start(t, argsOf('run', 'cronjob/counter'), /^3$/m);
+  process.kill(server.pid, 'SIGKILL');
+
+  assert.deepEqual(await session.closed, [1, null], session.text);
+  assert.match(session.text, /the connection was lost/);
+  assert.deepEqual(await job.closed, [0, null], job.text);
+  assert.deepEqual(
+    job.text.match(/^\d+$/gm)?.map(Number),
+    Array.from({ length: 100 }, (_, index) => index + 1),
+  );
+  await cluster.allHealthy();
+  await eventually('the pod is gone', async () => assert.equal(await consoles(), ''), 150_000);
+});
+
+test("a StatefulSet's console has the first pod's volume, and a closed pipe ends it quietly", requires(releaseRun), async () => {
+  await apply(`
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: { name: files }
+spec:
+  selector: { matchLabels: { app: files } }
+  template:
+    metadata: { labels: { app: files } }
+    spec:
+      terminationGracePeriodSeconds: 1
+      containers:
+        - { name: main, image: "${toolsImage}", command: [sleep, "1000"], volumeMounts: [{ name: data, mountPath: /data }] }
+  volumeClaimTemplates:
+    - { metadata: { name: data }, spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Mi } } } }
+`);
+  await cluster.kubectl(['rollout', 'status', 'statefulset/files', '--timeout=50s']);
+  assert.equal((await shell('exec', 'sts/files', 'cat >/data/file', 'kept')).code, 0);
+  const line = `${flotilla} ${argsOf('run', 'sts/files').join(' ')} -- sh -c 'yes $(cat /data/file)' | head -n 1`;
+  assert.deepEqual(await run('bash', ['-o', 'pipefail', '-c', line]), { code: 141, stdout: 'kept\n', stderr: '' });
+  assert.equal(await consoles(), '');
+});
