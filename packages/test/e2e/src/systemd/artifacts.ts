@@ -46,7 +46,7 @@ async function cached(name: string, create: (directory: string) => Promise<unkno
   return path;
 }
 
-const nodePackages = 'nftables conntrack runc';
+const nodePackages = 'libatomic1 nftables conntrack runc';
 /**
  * The architecture of each kind of host, its additional packages, and those that apt can install on it.
  * The arm64 archive is built from its host's Node.js.
