@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { eventually, fileRequires, program } from '@flotilla/testing';
 import { output } from '../harness/command.js';
-import { buildRelease, machineRoot } from './artifacts.js';
+import { arm64Node, buildRelease } from './artifacts.js';
 import { Fleet, systemdHosts } from './fleet.js';
 import { type SystemdHost, slowMs } from './host.js';
 
@@ -27,7 +27,7 @@ describe('an emulated arm64 node, installed from the archive', () => {
     release = mkdtempSync(join(tmpdir(), 'release-'));
     fleet = new Fleet();
     await fleet.start();
-    await buildRelease(join(await machineRoot('arm64-vm'), 'usr'), release);
+    await buildRelease(await arm64Node(), release);
     [controlPlane, node] = await Promise.all([fleet.add('container', 'cp'), fleet.add('arm64-vm', 'arm', { release })]);
     await controlPlane.output('flotilla init');
     await fleet.administerThrough(controlPlane);

@@ -47,10 +47,7 @@ async function cached(name: string, create: (directory: string) => Promise<unkno
 }
 
 const nodePackages = 'libatomic1 nftables conntrack runc';
-/**
- * The architecture of each kind of host, its additional packages, and those that apt can install on it.
- * The arm64 archive is built from its host's Node.js.
- */
+/** The architecture of each kind of host, its additional packages, and those that apt can install on it. */
 const rootArguments: Readonly<Record<HostKind, readonly string[]>> = {
   container: ['amd64', nodePackages],
   'empty-container': [
@@ -59,7 +56,7 @@ const rootArguments: Readonly<Record<HostKind, readonly string[]>> = {
     `${nodePackages} restic wireguard-tools wireguard-go ufw firewalld age containerd containernetworking-plugins`,
   ],
   vm: ['amd64', `${nodePackages} linux-image-cloud-amd64 nfs-kernel-server`],
-  'arm64-vm': ['arm64', `${nodePackages} linux-image-cloud-arm64 nodejs`],
+  'arm64-vm': ['arm64', `${nodePackages} linux-image-cloud-arm64`],
 };
 
 /** The root file system that every host of a kind starts from. */
@@ -75,6 +72,18 @@ export function machineRoot(kind: HostKind = 'container'): Promise<string> {
   return cached(`root-${version}`, (directory) =>
     output(...onHostNetwork(launcher, [script, directory, ...args]), { timeoutMs: 3 * timeoutMs }),
   );
+}
+
+/**
+ * Debian's Node.js is too old for Flotilla, so the emulated VM gets this copy of the official build.
+ * @returns a tar archive for `buildRelease`
+ */
+export async function arm64Node(): Promise<string> {
+  const version = '26.15.1';
+  const args = ['pack', '--ignore-scripts', '--silent', `node-linux-arm64@${version}`];
+  const download = (cwd: string) =>
+    output(...onHostNetwork('sh', ['-c', 'HOME=~root npm "$@"', 'sh', ...args]), { cwd, timeoutMs });
+  return join(await cached(`node-arm64-${version}`, download), `node-linux-arm64-${version}.tgz`);
 }
 
 /**
@@ -135,7 +144,7 @@ export async function builtByCommands(commands: readonly string[]): Promise<stri
 
 /**
  * Builds a release from this checkout.
- * @param node a directory with `bin/node`
+ * @param node a directory with `bin/node`, or a tar archive of one
  */
 export async function buildRelease(node: string, directory: string): Promise<void> {
   const dist = join(checkout, 'packages/setup/machine/dist/distribution/main.js');
