@@ -5,7 +5,7 @@ import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ConfigMap, kinds, type Namespace, type Pod, StatusError } from '@flotilla/api';
 import type { ApiClient, WatchEvent } from '@flotilla/client';
-import { eventually, fileRequires, isolatedNetwork, program, recordDuration } from '@flotilla/testing';
+import { eventually, fileRequires, isolatedNetwork, program, recordDuration, releaseRun, requires } from '@flotilla/testing';
 import { AcknowledgedWriter } from '../harness/acknowledged-writer.js';
 import { type ProcessStatus, TestCluster } from '../harness/cluster.js';
 import { output } from '../harness/command.js';
@@ -110,7 +110,7 @@ describe('fault tolerance under continuous writes', () => {
     await caughtUp();
   });
 
-  test('kill -9 of a store follower: writes continue, the member rejoins and catches up', async (t) => {
+  test('kill -9 of a store follower: writes continue, the member rejoins and catches up', requires(releaseRun), async (t) => {
     const follower = await cluster.process(({ component, role }) => component === 'store' && role === 'follower');
     const gapMs = await killDuringWrites(follower);
     t.diagnostic(`longest gap between acknowledged writes: ${Math.round(gapMs)} ms`);
@@ -274,18 +274,22 @@ describe('fault tolerance under continuous writes', () => {
     }
   }
 
-  test('kill -9 of the leading scheduler: the standby leads within its lease time, and no pod is bound twice', async (t) => {
-    const leader = await cluster.leader('scheduler');
-    kill(leader);
-    const takenMs = await standbyLeads('scheduler', leader);
-    t.diagnostic(`standby led after ${Math.round(takenMs)} ms`);
-    await cluster.kubectl(['scale', 'deployment', 'hello', '--replicas=8']);
-    await eventually('eight pods run', async () => assert.equal((await runningPods()).length, 8));
-    const revisions = await bindingsPerPod();
-    for (const [pod, bindings] of revisions) assert.equal(bindings, 1, `${pod} was bound ${bindings} times`);
-    await backToThreePods();
-    await back(leader.name, leader);
-  });
+  test(
+    'kill -9 of the leading scheduler: the standby leads within its lease time, and no pod is bound twice',
+    requires(releaseRun),
+    async (t) => {
+      const leader = await cluster.leader('scheduler');
+      kill(leader);
+      const takenMs = await standbyLeads('scheduler', leader);
+      t.diagnostic(`standby led after ${Math.round(takenMs)} ms`);
+      await cluster.kubectl(['scale', 'deployment', 'hello', '--replicas=8']);
+      await eventually('eight pods run', async () => assert.equal((await runningPods()).length, 8));
+      const revisions = await bindingsPerPod();
+      for (const [pod, bindings] of revisions) assert.equal(bindings, 1, `${pod} was bound ${bindings} times`);
+      await backToThreePods();
+      await back(leader.name, leader);
+    },
+  );
 
   async function standbyLeads(component: string, before: ProcessStatus): Promise<number> {
     const startMs = performance.now();
@@ -312,23 +316,27 @@ describe('fault tolerance under continuous writes', () => {
     return counts;
   }
 
-  test('kill -9 of the leading controller manager during a scale-up: no surplus replica is created', async (t) => {
-    const leader = await cluster.leader('controller-manager');
-    let most = 0;
-    const watched = new AbortController();
-    const counting = countPods((count) => {
-      most = Math.max(most, count);
-    }, watched.signal);
-    await cluster.kubectl(['scale', 'deployment', 'hello', '--replicas=9']);
-    kill(leader);
-    t.diagnostic(`standby led after ${Math.round(await standbyLeads('controller-manager', leader))} ms`);
-    await eventually('nine pods run', async () => assert.equal((await runningPods()).length, 9), 60_000);
-    watched.abort();
-    await counting;
-    assert.equal(most, 9, 'never more than asked for');
-    await backToThreePods();
-    await back(leader.name, leader);
-  });
+  test(
+    'kill -9 of the leading controller manager during a scale-up: no surplus replica is created',
+    requires(releaseRun),
+    async (t) => {
+      const leader = await cluster.leader('controller-manager');
+      let most = 0;
+      const watched = new AbortController();
+      const counting = countPods((count) => {
+        most = Math.max(most, count);
+      }, watched.signal);
+      await cluster.kubectl(['scale', 'deployment', 'hello', '--replicas=9']);
+      kill(leader);
+      t.diagnostic(`standby led after ${Math.round(await standbyLeads('controller-manager', leader))} ms`);
+      await eventually('nine pods run', async () => assert.equal((await runningPods()).length, 9), 60_000);
+      watched.abort();
+      await counting;
+      assert.equal(most, 9, 'never more than asked for');
+      await backToThreePods();
+      await back(leader.name, leader);
+    },
+  );
 
   /** Follows every change, so that a replica that existed only for a moment is counted too. */
   async function countPods(report: (count: number) => void, signal: AbortSignal): Promise<void> {
@@ -424,45 +432,49 @@ describe('fault tolerance under continuous writes', () => {
     await backToThreePods();
   });
 
-  test('a permanently lost node becomes NotReady after the grace period, and its pods are replaced elsewhere', async () => {
-    const node = (await runningPods())[0]!.spec.nodeName!;
-    const kubelet = node.replace('node', 'kubelet');
-    const victims = (await runningPods()).filter(({ spec }) => spec.nodeName === node).map(({ metadata }) => metadata.name);
-    const pids = containerPids(kubelet);
-    kill(await cluster.process(({ name }) => name === kubelet));
-    assert.equal((await cluster.flotilla('stop', kubelet)).code, 0);
-    for (const pid of pids) process.kill(pid, 'SIGKILL');
-    await why.during('a lost node', new RegExp(`Node ${node} is unreachable`), () =>
-      eventually(
-        'the node is not ready',
-        async () => assert.match(await cluster.kubectl(['get', 'node', node, '--no-headers']), / NotReady/),
-        notReadyWithinMs,
-      ),
-    );
-    await eventually(
-      'three ready pods on the other nodes',
-      async () => {
-        const ready = (await runningPods()).filter(isReady);
-        assert.equal(ready.length, 3);
-        assert.ok(ready.every(({ spec }) => spec.nodeName !== node));
-      },
-      60_000,
-    );
-    for (let i = 0; i < 6; i++) await output('curl', ['-sS', '--max-time', '5', `http://${cluster.nodeAddress(1)}:30080/`]);
-    assert.equal((await cluster.flotilla('start', kubelet)).code, 0);
-    await eventually(
-      'the node is back and the old pods are gone',
-      async () => {
-        assert.match(await cluster.kubectl(['get', 'node', node, '--no-headers']), / Ready/);
-        const names = (await client.resource<Pod>(kinds.pods).list(helloPods)).items.map(({ metadata }) => metadata.name);
-        assert.deepEqual(
-          names.filter((name) => victims.includes(name)),
-          [],
-        );
-      },
-      60_000,
-    );
-  });
+  test(
+    'a permanently lost node becomes NotReady after the grace period, and its pods are replaced elsewhere',
+    requires(releaseRun),
+    async () => {
+      const node = (await runningPods())[0]!.spec.nodeName!;
+      const kubelet = node.replace('node', 'kubelet');
+      const victims = (await runningPods()).filter(({ spec }) => spec.nodeName === node).map(({ metadata }) => metadata.name);
+      const pids = containerPids(kubelet);
+      kill(await cluster.process(({ name }) => name === kubelet));
+      assert.equal((await cluster.flotilla('stop', kubelet)).code, 0);
+      for (const pid of pids) process.kill(pid, 'SIGKILL');
+      await why.during('a lost node', new RegExp(`Node ${node} is unreachable`), () =>
+        eventually(
+          'the node is not ready',
+          async () => assert.match(await cluster.kubectl(['get', 'node', node, '--no-headers']), / NotReady/),
+          notReadyWithinMs,
+        ),
+      );
+      await eventually(
+        'three ready pods on the other nodes',
+        async () => {
+          const ready = (await runningPods()).filter(isReady);
+          assert.equal(ready.length, 3);
+          assert.ok(ready.every(({ spec }) => spec.nodeName !== node));
+        },
+        60_000,
+      );
+      for (let i = 0; i < 6; i++) await output('curl', ['-sS', '--max-time', '5', `http://${cluster.nodeAddress(1)}:30080/`]);
+      assert.equal((await cluster.flotilla('start', kubelet)).code, 0);
+      await eventually(
+        'the node is back and the old pods are gone',
+        async () => {
+          assert.match(await cluster.kubectl(['get', 'node', node, '--no-headers']), / Ready/);
+          const names = (await client.resource<Pod>(kinds.pods).list(helloPods)).items.map(({ metadata }) => metadata.name);
+          assert.deepEqual(
+            names.filter((name) => victims.includes(name)),
+            [],
+          );
+        },
+        60_000,
+      );
+    },
+  );
 
   test('after kill -9 of all processes, flotilla up restores all objects and runs the pods again', async () => {
     await writer.stop();

@@ -1,4 +1,4 @@
-// @test tier=all cluster=small
+// @test tier=release cluster=small
 
 import { testRepetitions } from './repeat.js';
 import { setUp } from './scenarios.js';

@@ -49,10 +49,10 @@ test("each mode selects its files, on the user's own Node.js", (t) => {
   assert.equal(namesOn(plan(['e2e'])), 'drill pods');
 });
 
-test('"all" and "release" run on the shipped Node.js, and their smoke tests on the newest', (t) => {
+test('"all" and "release" run on the shipped Node.js, and "release" runs its smoke tests on the newest', (t) => {
   const { plan } = setUp(t);
   const byNode = (mode: string) => ['own', 'shipped', 'newest'].map((role) => namesOn(plan([mode]), role));
-  assert.deepEqual(byNode('all'), ['', 'pods api slow cli', 'pods']);
+  assert.deepEqual(byNode('all'), ['', 'pods api slow cli', '']);
   assert.deepEqual(byNode('release'), ['', 'drill pods api slow cli', 'pods']);
 });
 
@@ -127,7 +127,7 @@ test('the shards of a run partition its files and its checks', (t) => {
     ...batches.flatMap(({ files, node }) => files.map(({ path }) => `${path} on ${node}`)),
   ];
   for (const mode of ['all', 'release'])
-    for (let count = 1; count <= 5; count++) {
+    for (let count = 1; count <= plan([mode]).batches.length; count++) {
       const shards = Array.from({ length: count }, (_, at) => plan([mode], { shard: `${at + 1}/${count}` }));
       assert.deepEqual(shards.flatMap(contents).sort(), contents(plan([mode])).sort(), `${mode} in ${count} shards`);
     }

@@ -109,7 +109,7 @@ function batchesOf(files: readonly TestFile[], mode: Plan['mode'], { isolate }: 
     return (isolate ? wanted.map((file) => [file]) : groupByProcess(wanted)).map((group) => ({ files: group, node, tier }));
   };
   if (!isComplete(mode)) return on('own', files);
-  const smokeTests = files.filter(({ smoke }) => smoke);
+  const smokeTests = mode === 'release' ? files.filter(({ smoke }) => smoke) : [];
   return [...on('shipped', files), ...on('newest', smokeTests)];
 }
 
