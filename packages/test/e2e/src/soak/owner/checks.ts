@@ -3,8 +3,9 @@ import { errorMessage } from '@flotilla/base';
 import { eventually } from '@flotilla/testing';
 import type { WhyFinding } from '../../harness/why-rule.js';
 import type { SystemdHost } from '../../systemd/host.js';
+import { applicationsAreAsReleased } from './applications.js';
 import { readFacts } from './facts.js';
-import { kubectl, type Turn, visitsSucceed } from './site.js';
+import { imageOf, kubectl, type Turn, visitsSucceed } from './site.js';
 import { backupEveryMinutes, shortTokenFile } from './time.js';
 import { changedFacts, failedBackupsIn, failedVisits, lostRows, silentOutages, unexplainedBackups } from './verdicts.js';
 
@@ -61,6 +62,7 @@ const factsAreKept: Check = async ({ site, changes }) => {
 const podsStart: Check = async ({ site, cluster, number }) => {
   // busybox's timeout replaces itself with its command, which would ignore SIGTERM as PID 1. So the shell has to stay.
   const command = ['sh', '-c', 'timeout 10 wget -qO- http://web.site.svc.cluster.local/healthcheck; exit $?'];
+  const image = await eventually('the site has an image', () => imageOf(site, 'deployment/web'), settleMs, pollMs);
   const items = cluster.vms.map(({ name }) => ({
     apiVersion: 'v1',
     kind: 'Pod',
@@ -68,7 +70,7 @@ const podsStart: Check = async ({ site, cluster, number }) => {
     spec: {
       nodeSelector: { 'kubernetes.io/hostname': name },
       restartPolicy: 'OnFailure',
-      containers: [{ name: 'new', image: 'miniflux/miniflux:2.2.19', command }],
+      containers: [{ name: 'new', image, command }],
     },
   }));
   await kubectl(site, 'create --validate=false -f -', JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
@@ -154,7 +156,9 @@ const visitorsAreServed: Check = async ({ site, cluster, excused, rolledBack, wa
 /** @returns the violations after a step */
 export async function checkSite(turn: Turn): Promise<readonly string[]> {
   const run = (check: Check) => check(turn).catch((error: unknown) => [errorMessage(error)]);
-  const ofCluster = await Promise.all([whyIsSilent, factsAreKept, podsStart, credentialsAreRight].map(run));
+  const ofCluster = await Promise.all(
+    [whyIsSilent, factsAreKept, podsStart, credentialsAreRight, applicationsAreAsReleased].map(run),
+  );
   return [
     ...ofCluster.flat(),
     ...(await run(visitorsAreServed)),

@@ -6,15 +6,12 @@ import { errorMessage, seededRandom } from '@flotilla/base';
 import { integerFlag } from '@flotilla/process';
 import { isolatedNetwork } from '@flotilla/testing';
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { checkout } from '../../harness/checkout.js';
-import { output } from '../../harness/command.js';
 import { lastRelease, lastReleaseVersion, machineRoot, releasedClone, releaseInHistory } from '../../systemd/artifacts.js';
-import { tutorialHosts } from '../../systemd/tutorial-cluster.js';
 import { exitUnlessMet, log, rerunIsolated } from '../program.js';
 import { drawSteps } from './draw.js';
 import { readHistory, startRecord } from './history.js';
 import { missingPairs, wantedPairs } from './pairs.js';
-import { replay } from './replay.js';
+import { ownerHosts, replay } from './replay.js';
 import { shorten } from './shorten.js';
 import { formatSteps, parseSteps, type Step } from './steps.js';
 
@@ -62,15 +59,10 @@ async function printShortened(failing: readonly Step[], { fromRelease }: Flags):
   log(`the shortest list whose last step fails: ${formatSteps(await shorten(failing, stillFails))}`);
 }
 
-async function describeCommit(): Promise<string> {
-  return (await output('git', ['-C', checkout, 'describe', '--always', '--dirty', '--exclude=*'])).trim();
-}
-
 async function live(steps: readonly Step[], { fromRelease, history }: Flags): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'flotilla-soak-logs-'));
   log(`logs are in ${directory}`);
-  const record = history === undefined ? undefined : startRecord(history, await describeCommit(), fromRelease === true);
-  const onPass = (step: Step) => record?.passed(step);
+  const onPass = history === undefined ? undefined : startRecord(history, fromRelease === true);
 
   const interrupt = new AbortController();
   process.once('SIGINT', () => interrupt.abort());
@@ -81,10 +73,8 @@ async function live(steps: readonly Step[], { fromRelease, history }: Flags): Pr
     throw error;
   });
   log(`${passed} steps passed`);
-  const failed = steps[passed];
-  if (failed === undefined) return;
+  if (passed === steps.length) return;
 
-  record?.failed(failed);
   for (const violation of violations.slice(0, violationsShownMax)) log(violation);
   log(
     `to repeat: scripts/pnpm soak owner${fromRelease ? ' --from-release' : ''} --replay '${formatSteps(steps.slice(0, passed + 1))}'`,
@@ -104,7 +94,7 @@ async function run(flags: Flags, command: Command): Promise<void> {
   console.log(formatSteps(steps));
   if (flags.dryRun) return printPairs(history);
 
-  const requirements = tutorialHosts.filter((requirement) => requirement !== isolatedNetwork);
+  const requirements = ownerHosts.filter((requirement) => requirement !== isolatedNetwork);
   exitUnlessMet(command, [...requirements, ...(startsOnRelease ? [releaseInHistory(lastRelease)] : [])]);
   // These download packages, which the isolated run cannot.
   await machineRoot('empty-container');

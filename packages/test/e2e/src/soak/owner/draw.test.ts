@@ -4,7 +4,7 @@ import { seededRandom } from '@flotilla/base';
 import { drawSteps } from './draw.js';
 import { missingPairs } from './pairs.js';
 import { shorten } from './shorten.js';
-import { formatSteps, interruptionNames, isRecipe, mishapNames, parseSteps, type Step } from './steps.js';
+import { formatSteps, interruptionNames, isRecipe, mishapNames, newRecipeNames, parseSteps, type Step } from './steps.js';
 
 const draw = (seed: number, count: number, startsOnRelease = false, history: readonly (readonly Step[])[] = []) =>
   drawSteps({ random: seededRandom(seed), count, startsOnRelease, history });
@@ -62,6 +62,22 @@ test('a backup is restored at least every eleventh step, and at the end', () => 
 test('only a cluster of the last release is upgraded, and only once', () => {
   const upgrades = (steps: readonly Step[]) => steps.filter(({ name }) => name === 'upgrade').length;
   assert.deepEqual([upgrades(draw(4, 20, true)), upgrades(draw(4, 20))], [1, 0]);
+});
+
+test('a long run releases, breaks and takes back applications, also with interruptions', () => {
+  for (let seed = 1; seed <= 3; seed++) {
+    const steps = draw(seed, 100);
+    for (const recipe of ['deploy', ...newRecipeNames])
+      assert.ok(steps.filter(({ name }) => name === recipe).length >= 2, recipe);
+    assert.match(formatSteps(steps), /(deploy|break-release|roll-back|set-variable)(:\d)?\+/);
+  }
+});
+
+test('the last release gets no step that it cannot take', () => {
+  for (let seed = 1; seed <= 20; seed++) {
+    const names = draw(seed, 6, true).map(({ name }) => name);
+    for (const recipe of newRecipeNames) assert.ok(!names.slice(0, names.indexOf('upgrade')).includes(recipe), recipe);
+  }
 });
 
 test('shortening keeps only the steps and interruptions that the failure needs', async () => {

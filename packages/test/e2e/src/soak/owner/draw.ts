@@ -6,12 +6,15 @@ import {
   type Interruption,
   isRecipe,
   mishapNames,
+  newRecipeNames,
   type RecipeName,
   recipeNames,
   type Step,
 } from './steps.js';
 
 const mishapShare = 0.25;
+/** An owner releases more often than replacing machines or keys, so releases get a share of their own. */
+const releaseShare = 0.2;
 const interruptedShare = 0.4;
 /** A run spends at most this many steps on the earlier release, whose faults nobody can fix. */
 const stepsBeforeUpgradeMax = 4;
@@ -21,6 +24,11 @@ const restore: Step = { name: 'restore-namespace', variant: 0 };
 
 /** About how many lines of progress a recipe prints. The others are too short to interrupt. */
 const progressLines: Partial<Record<RecipeName, number>> = {
+  deploy: 4,
+  'break-release': 4,
+  'roll-back': 3,
+  'set-variable': 3,
+  'deploy-compose': 3,
   'change-setting': 5,
   upgrade: 15,
   'add-machine': 30,
@@ -59,7 +67,7 @@ function isPossible(name: Step['name'], before: readonly Step[], isOnRelease: bo
     case 'lost-vm-returns':
       return before.findLast((step) => has([step], 'replace', 'restore-cluster', 'lost-vm-returns'))?.name === 'replace';
     default:
-      return true;
+      return !(isOnRelease && newRecipeNames.some((recipe) => recipe === name));
   }
 }
 
@@ -105,7 +113,7 @@ function chooseOnRelease({ random, history }: Draw, names: readonly Step['name']
   return pick(random, wanted.length > 0 ? wanted : names);
 }
 
-/** A mishap would part such a pair, and its first recipe would have to run again. A first run has so many that it would get no mishaps. */
+/** A mishap or a release would part such a pair, and its first recipe would have to run again. A first run has so many that it would get no mishaps. */
 function beginsMissingPair({ history }: Draw, before: readonly Step[]): boolean {
   if (history.flat().length === 0) return false;
   const missing = missingPairs([...history, before]);
@@ -120,6 +128,12 @@ function drawInterruption(random: Random, recipe: RecipeName): Interruption | un
   return { name, afterLines: randomInt(random, 1, lines + 1) };
 }
 
+function drawKind(random: Random): readonly Step['name'][] {
+  const share = random.next();
+  if (share < mishapShare) return mishapNames;
+  return share < mishapShare + releaseShare ? ['deploy', ...newRecipeNames] : recipeNames;
+}
+
 function drawStep(draw: Draw, before: readonly Step[]): Step {
   const { random } = draw;
   const isOnRelease = draw.startsOnRelease && !has(before, 'upgrade');
@@ -127,12 +141,11 @@ function drawStep(draw: Draw, before: readonly Step[]): Step {
   const isRestoreDue = recent.length === stepsWithoutRestoreMax && !has(recent, 'restore-namespace', 'restore-cluster');
   if (isRestoreDue || before.length === draw.count - 1) return restore;
 
-  const allowsMishap = !isOnRelease && !beginsMissingPair(draw, before);
-  const kind: readonly Step['name'][] = allowsMishap && random.next() < mishapShare ? mishapNames : recipeNames;
+  const kind = isOnRelease || beginsMissingPair(draw, before) ? recipeNames : drawKind(random);
   const possible = kind.filter((name) => isPossible(name, before, isOnRelease));
   const name = (isOnRelease ? chooseOnRelease : chooseName)(draw, possible, before);
 
-  // Half of the steps hit the database's machine.
+  // Half of the steps hit the database's machine, or take a recipe's usual course.
   const variant = pick(random, [0, 0, 1, 2]);
   const interruption = isRecipe(name) && (!isOnRelease || name === 'upgrade') ? drawInterruption(random, name) : undefined;
   return { name, variant, ...(interruption !== undefined && { interruption }) };

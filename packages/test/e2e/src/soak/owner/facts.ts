@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { backupAnnotations, type Namespace, type Node, type RoleBinding, type Secret } from '@flotilla/api';
+import { backupAnnotations, gatewaySettings, type Namespace, type Node, type RoleBinding, type Secret } from '@flotilla/api';
 import { parse } from 'yaml';
 import { kubectl, type Site } from './site.js';
 import type { Facts } from './verdicts.js';
@@ -28,8 +28,9 @@ async function list<T>(site: Source, what: string): Promise<readonly T[]> {
 async function nodeFacts(site: Source): Promise<readonly Entry[]> {
   const nodes = await list<Node>(site, 'nodes');
   assert.deepEqual(nodes.map(({ metadata }) => metadata.name).sort(), site.cluster.vms.map(({ name }) => name).sort());
+  // An upgrade gives its nodes the label for IPv6, and later nodes do not get it.
   const roles = nodes.map(({ metadata, spec, status }) => ({
-    labels: { ...metadata.labels, 'kubernetes.io/hostname': undefined },
+    labels: { ...metadata.labels, 'kubernetes.io/hostname': undefined, [gatewaySettings.ipv6Label]: undefined },
     taints: spec?.taints?.map(({ key }) => key),
     maxPods: status?.capacity?.['pods'],
   }));
@@ -61,12 +62,9 @@ async function accessFacts(site: Source): Promise<readonly Entry[]> {
     const names = new Set(subjects.map(({ name }) => name.replace(ofMachine, ':MACHINE')));
     return `${roleRef.name} for ${[...names].sort()}`;
   };
-  const switchesOf = ({ metadata }: Namespace) =>
-    Object.keys(metadata.annotations ?? {}).filter((key) => key.startsWith('legacy.'));
   return [
     ...bindings.map((one): Entry => [`bindings.${one.metadata.namespace ?? ''}/${one.metadata.name}`, grantOf(one)]),
     ...namespaces.flatMap(({ metadata }) => flatten(`namespaces.${metadata.name}`, metadata.labels)),
-    ...namespaces.flatMap(switchesOf).map((name): Entry => [`switches.${name}`, 'on']),
     ...secrets.flatMap(({ metadata, data }) => flatten(`secrets.${metadata.name}`, data)),
   ];
 }

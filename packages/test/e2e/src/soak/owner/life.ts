@@ -1,16 +1,21 @@
 import assert from 'node:assert/strict';
 import { errorMessage } from '@flotilla/base';
+import type { DockerEngine } from '../../harness/docker-engine.js';
 import type { SystemdHost } from '../../systemd/host.js';
 import { TutorialCluster } from '../../systemd/tutorial-cluster.js';
 import { TutorialSteps } from '../../systemd/tutorial-steps.js';
+import { installDocker } from './builds.js';
 import { checkSite } from './checks.js';
 import { readFacts } from './facts.js';
 import { mishaps } from './mishaps.js';
 import { recipes } from './recipes/index.js';
+import { firstRelease } from './recipes/releases.js';
 import { chosenVm, type Site, type Turn, tiersOnlyOn, visitsSucceed, vmsInDns } from './site.js';
 import { formatStep, type Interruption, isRecipe, type Step } from './steps.js';
-import { mountShortToken, shortenIntervals, siteCertificateSeconds } from './time.js';
-import { Visitor } from './visitor.js';
+import { shortenIntervals, siteCertificateSeconds } from './time.js';
+import { siteHost, Visitor } from './visitor.js';
+
+const shopHost = 'shop.example.com';
 
 /** @param release the commit of the release that creates the cluster; the default is this checkout */
 export function newCluster(release: string | undefined): TutorialCluster {
@@ -18,21 +23,33 @@ export function newCluster(release: string | undefined): TutorialCluster {
 }
 
 /** Follows the production tutorial, and starts the visitor. The caller stops the visitor and ends the cluster. */
-export async function openSite(cluster: TutorialCluster, isOnRelease: boolean, transcribe: Site['transcribe']): Promise<Site> {
+export async function openSite(
+  cluster: TutorialCluster,
+  engine: DockerEngine,
+  isOnRelease: boolean,
+  transcribe: Site['transcribe'],
+): Promise<Site> {
   const tutorial = new TutorialSteps(cluster);
   await cluster.start();
   await tutorial.createCluster();
-  await tutorial.startSite();
+  await tutorial.startSite({ redirects: !isOnRelease });
   await cluster.onWorkstation(tutorial.step('/root/site.yaml'));
-  await mountShortToken({ cluster });
+  await installDocker(cluster, engine);
+  const first = await firstRelease({ cluster, isOnRelease });
   await tutorial.turnOnBackupsAndAlerts();
   await shortenIntervals({ cluster });
+  await cluster.services.pebble.resolve(shopHost, cluster.vm(1).address);
 
   const facts = await readFacts({ cluster });
   const outOfDns = new Set<SystemdHost>();
   const visitor = new Visitor(cluster.services.pebble.root, () => vmsInDns({ cluster, outOfDns }).map(({ address }) => address));
   const records = { facts, rows: [], backupsCheckedMs: 0, mishaps: [] };
-  return { cluster, visitor, transcribe, outOfDns, users: new Map(), isOnRelease, lostVm: undefined, ...records };
+  const applications: Site['applications'] = {
+    site: { namespace: 'site', host: siteHost, buildOf: ({ version }) => `site-web:${version}`, changes: [first] },
+    shop: { namespace: 'shop', host: shopHost, buildOf: () => 'shop-web', changes: [] },
+  };
+  const release = { isOnRelease, beganOnRelease: isOnRelease };
+  return { cluster, visitor, transcribe, outOfDns, users: new Map(), applications, lostVm: undefined, ...release, ...records };
 }
 
 function schedule(turn: Turn, { name, afterLines }: Interruption): Turn['pending'] {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from '@flotilla/testing';
-import { bridge, type SystemdHost } from '../../systemd/host.js';
-import { deployCommand } from './recipes/changes.js';
+import type { SystemdHost } from '../../systemd/host.js';
+import { deployBroken } from './recipes/releases.js';
 import { backUp } from './recipes/repository.js';
-import { disturbingBackups, kubectl, setInDns, type Turn, withOutage } from './site.js';
+import { disturbingBackups, imageOf, kubectl, setInDns, type Turn, withOutage } from './site.js';
 import type { MishapName } from './steps.js';
 import { perform } from './terminal.js';
 
@@ -85,8 +85,9 @@ function explainingFailures(mishap: Mishap): Mishap {
 const twoRestarts: Mishap = (turn, { vm }) =>
   withOutage(turn, async () => {
     const { cluster, site } = turn;
-    const setImage = (tag: string) => kubectl(site, `-n site set image statefulset/db postgres=postgres:${tag}`);
-    await setImage('typo');
+    const released = await imageOf(site, 'statefulset/db');
+    const setImage = (image: string) => kubectl(site, `-n site set image statefulset/db postgres=${image}`);
+    await setImage('postgres:typo');
     const outage = sleep(190_000);
     for (const other of cluster.vms.filter((one) => one !== vm).slice(0, 2)) {
       await sleep(40_000);
@@ -95,7 +96,7 @@ const twoRestarts: Mishap = (turn, { vm }) =>
     }
 
     await outage;
-    await setImage('17');
+    await setImage(released);
     await kubectl(site, '-n site delete pod db-0 --ignore-not-found');
   });
 
@@ -125,17 +126,6 @@ const bucketDown: Mishap = async ({ cluster }) => {
   await cluster.services.s3Host.setConnected(true);
 };
 
-/** The owner deploys from a registry that refuses connections, is told that, and goes back with the printed command. */
-const registryDown: Mishap = async (turn) => {
-  const registry = `${bridge.address}:5000`;
-  await turn.cluster.onWorkstation(
-    `sed 's,image: miniflux.*,image: ${registry}/miniflux:${turn.number},' site.yaml >broken.yaml`,
-  );
-  const printed = await perform(turn, `! ${deployCommand('broken.yaml')}`, 'workstation');
-  assert.match(printed, new RegExp(`Error: .*${registry}`, 's'));
-  await perform(turn, /^To go back: +(.*)/m.exec(printed)?.[1] ?? assert.fail(printed), 'workstation');
-};
-
 /** A replaced machine boots with its old disk. It must do no harm, and neither must its reset. */
 const lostVmReturns: Mishap = async (turn) => {
   const vm = turn.site.lostVm ?? assert.fail('no machine is lost; put "replace" before this step');
@@ -160,5 +150,5 @@ export const mishaps: Readonly<Record<MishapName, Mishap>> = {
   'full-disk': fullDisk,
   'full-store': explainingFailures(fullStore),
   'bucket-down': explainingFailures(bucketDown),
-  'registry-down': thenBackUp(registryDown),
+  'registry-down': (turn) => deployBroken(turn, 'registry down'),
 };

@@ -7,15 +7,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileRequires } from '@flotilla/testing';
 import { lastRelease, releaseInHistory } from '../../systemd/artifacts.js';
-import { tutorialHosts } from '../../systemd/tutorial-cluster.js';
-import { replay } from './replay.js';
+import { ownerHosts, replay } from './replay.js';
 import { formatSteps, parseSteps } from './steps.js';
 
-const { test } = fileRequires(...tutorialHosts, releaseInHistory(lastRelease));
+const { test } = fileRequires(...ownerHosts, releaseInHistory(lastRelease));
 
 /** The recipes that `owner-recipes.test.ts` leaves out. `pnpm soak owner` draws others. */
-const steps = parseSteps(`add-user upgrade restore-namespace replace rotate-keys+ctrl-c@2 retire+ctrl-c@3 rotate-cas+power-cut@4
-  recover-quorum:1 add-user change-setting patch restore-namespace+ctrl-c@1`);
+const steps =
+  parseSteps(`add-user upgrade break-release restore-namespace deploy-compose replace rotate-keys+ctrl-c@2 set-variable
+  retire+ctrl-c@3 rotate-cas+power-cut@4 deploy+ctrl-c@3 recover-quorum:1 add-user change-setting patch restore-namespace+ctrl-c@1 roll-back`);
 
 test("a site of the last release loses nothing in its owner's life", async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'owner-'));

@@ -1,4 +1,4 @@
-import { isRecipe, type RecipeName, recipeNames, type Step } from './steps.js';
+import { isRecipe, newRecipeNames, type RecipeName, recipeNames, type Step } from './steps.js';
 
 /** The recipes that touch volumes, keys or members. Each must also run directly after each other one. */
 const stateful: readonly RecipeName[] = [
@@ -19,7 +19,11 @@ function orderedPairs(names: readonly RecipeName[], describe: typeof later): rea
   return names.flatMap((first) => names.filter((second) => second !== first).map((second) => describe(first, second)));
 }
 
-export const wantedPairs: readonly string[] = [...orderedPairs(recipeNames, later), ...orderedPairs(stateful, next)];
+const impossible = newRecipeNames.map((name) => later(name, 'upgrade'));
+
+export const wantedPairs: readonly string[] = [...orderedPairs(recipeNames, later), ...orderedPairs(stateful, next)].filter(
+  (pair) => !impossible.includes(pair),
+);
 
 /** The pairs that a step completes when it follows these steps on one cluster. */
 export function pairsEndingIn(

@@ -1,9 +1,17 @@
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { unlessAborted } from '@flotilla/base';
+import { program, type Requirement } from '@flotilla/testing';
+import { tutorialHosts } from '../../systemd/tutorial-cluster.js';
+import { newEngine } from './builds.js';
 import { newCluster, openSite, takeStep } from './life.js';
 import type { Site } from './site.js';
 import { formatStep, type Step } from './steps.js';
+
+export const ownerHosts: readonly Requirement[] = [
+  ...tutorialHosts,
+  program('docker', 'dockerd', 'docker-buildx', 'docker-compose'),
+];
 
 export interface ReplayOptions {
   /** The commit of the release that creates the cluster; the default is this checkout. */
@@ -11,7 +19,7 @@ export interface ReplayOptions {
   /** Gets the transcript, and after a violation the machines' journals. */
   readonly directory: string;
   readonly log: (line: string) => void;
-  readonly onPass?: (step: Step) => unknown;
+  readonly onPass?: ((step: Step) => void) | undefined;
   /** Abandons the current step, and deletes the cluster. */
   readonly signal: AbortSignal;
 }
@@ -50,11 +58,12 @@ export async function replay(steps: readonly Step[], options: ReplayOptions): Pr
   const transcribe = (text: string) =>
     appendFileSync(join(directory, 'transcript'), `${new Date().toISOString()} ${text.trim()}\n`);
   const cluster = newCluster(release);
+  const engine = newEngine(cluster);
   try {
     log('following the tutorial');
-    const site = await unlessAborted(openSite(cluster, release !== undefined, transcribe), signal);
+    const site = await unlessAborted(openSite(cluster, engine, release !== undefined, transcribe), signal);
     return await unlessAborted(takeSteps(site, steps, options), signal).finally(() => site.visitor.stop());
   } finally {
-    await cluster.end();
+    await Promise.all([cluster.end(), engine.remove()]);
   }
 }

@@ -1,11 +1,20 @@
 import assert from 'node:assert/strict';
-import { shellWords } from '@flotilla/base';
 import { eventually } from '@flotilla/testing';
 import type { SystemdHost } from '../../systemd/host.js';
 import { vmWithData } from '../../systemd/recipes/owner.js';
 import type { TutorialCluster } from '../../systemd/tutorial-cluster.js';
+import type { Change, Page } from './releases.js';
 import type { Facts, Period, Visit } from './verdicts.js';
-import { siteHost, type Visitor } from './visitor.js';
+import type { Visitor } from './visitor.js';
+
+export interface Application {
+  readonly namespace: string;
+  readonly host: string;
+  /** The name of a version's build. */
+  buildOf(page: Page): string;
+  /** Its releases and restores, oldest first. */
+  readonly changes: Change[];
+}
 
 /** The tutorial's site, and what its owner knows of it. */
 export interface Site {
@@ -17,6 +26,9 @@ export interface Site {
   readonly outOfDns: Set<SystemdHost>;
   /** The users who got a kubeconfig, and whether it should work. */
   readonly users: Map<string, boolean>;
+  /** The tutorial's application, and one from a Compose file. */
+  readonly applications: Readonly<Record<'site' | 'shop', Application>>;
+  readonly beganOnRelease: boolean;
   isOnRelease: boolean;
   /** The last machine that was replaced. It is off, and has its disk. */
   lostVm: SystemdHost | undefined;
@@ -50,7 +62,7 @@ export interface Turn {
 }
 
 /** How long the site may stay down after its repair. It only catches a hang, because the machines share their cores. */
-const recoveryMs = 300_000;
+export const recoveryMs = 300_000;
 
 export function vmsInDns({ cluster, outOfDns }: Pick<Site, 'cluster' | 'outOfDns'>): readonly SystemdHost[] {
   return cluster.vms.filter((vm) => !outOfDns.has(vm));
@@ -60,7 +72,8 @@ export function vmsInDns({ cluster, outOfDns }: Pick<Site, 'cluster' | 'outOfDns
 export async function setInDns(site: Site, vms: readonly SystemdHost[], isListed: boolean): Promise<void> {
   for (const vm of vms) site.outOfDns[isListed ? 'delete' : 'add'](vm);
   const [first] = vmsInDns(site);
-  if (first !== undefined) await site.cluster.services.pebble.resolve(siteHost, first.address);
+  if (first === undefined) return;
+  for (const { host } of Object.values(site.applications)) await site.cluster.services.pebble.resolve(host, first.address);
 }
 
 /** Runs kubectl on the workstation. */
@@ -68,8 +81,9 @@ export function kubectl({ cluster }: Pick<Site, 'cluster'>, args: string, stdin 
   return cluster.onWorkstation(`kubectl --kubeconfig=site.kubeconfig --cache-dir=cache ${args}`, stdin);
 }
 
-export function json(value: object): string {
-  return shellWords(JSON.stringify(value));
+/** The image of one of the site's workloads, with the digest that its release has added. */
+export function imageOf(site: Site, workload: string): Promise<string> {
+  return kubectl(site, `-n site get ${workload} -o 'jsonpath={.spec.template.spec.containers[0].image}'`);
 }
 
 /** The machine that a step's variant names: the database's machine, or one of those after it. */

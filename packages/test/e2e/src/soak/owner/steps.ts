@@ -1,5 +1,9 @@
+/** The last release lacks their commands, or leaves a broken release in place. */
+export const newRecipeNames = ['break-release', 'roll-back', 'set-variable', 'deploy-compose'] as const;
+
 export const recipeNames = [
   'deploy',
+  ...newRecipeNames,
   'change-setting',
   'add-user',
   'patch',

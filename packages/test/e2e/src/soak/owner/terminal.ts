@@ -19,6 +19,7 @@ interface Outcome {
 const attemptsMax = 4;
 /** Most lines of waiting do not count, because their number varies. Those of a transfer do, so that it can be interrupted. */
 const progressLine = /^(\S+ +)?(\[(?!wait\]|dry-run\])[a-z-]+\]|\[wait\] (Reading|Copying)) /gm;
+const releaseLine = /^(Plan for |Putting back |[a-z]+\/\S+ (created|updated|succeeded|is ready)$)/gm;
 
 function loginTo(place: Place, script: string): string {
   if (place === 'workstation') return script;
@@ -39,7 +40,7 @@ async function type(turn: Turn, script: string, place: Place): Promise<Outcome> 
   const interruptIfDue = (text: string) => {
     const { pending } = turn;
     if (pending === undefined) return;
-    pending.lines -= text.match(progressLine)?.length ?? 0;
+    for (const pattern of [progressLine, releaseLine]) pending.lines -= text.match(pattern)?.length ?? 0;
     if (pending.lines > 0) return;
     turn.pending = undefined;
     if (pending.mishap === 'ctrl-c') terminal.stdin.write('\x03');
@@ -82,4 +83,23 @@ export async function perform(turn: Turn, script: string, place: Place = turn.cl
     const followed = await type(turn, `${advisedPlace === 'workstation' ? 'scripts/' : ''}${advice.command}`, advisedPlace);
     assert.ok(followed.succeeded, `the advice of this command failed: ${script}\n${printed}\n${followed.printed}`);
   }
+}
+
+/**
+ * Runs a command that must fail. If it is interrupted, the owner repeats it.
+ * @returns what the last attempt printed
+ */
+export async function performFailing(turn: Turn, script: string, place: Place): Promise<string> {
+  const { succeeded, printed, wasInterrupted } = await type(turn, script, place);
+  assert.ok(!succeeded, `this command should have failed: ${script}\n${printed}`);
+  return wasInterrupted ? performFailing(turn, script, place) : printed;
+}
+
+/** Keeps the step's interruption for a later command. */
+export async function undisturbed<T>(turn: Turn, action: () => Promise<T>): Promise<T> {
+  const { pending } = turn;
+  turn.pending = undefined;
+  const result = await action();
+  turn.pending = pending;
+  return result;
 }

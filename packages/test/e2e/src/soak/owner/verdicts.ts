@@ -26,7 +26,7 @@ const alertSlackMs = 30_000;
 /** A backup gives up on the cluster after two minutes, and on opening the repository after one. */
 const backupGivesUpMs = 180_000;
 
-const overlaps = (one: Period, others: readonly Period[]): boolean =>
+export const overlaps = (one: Period, others: readonly Period[]): boolean =>
   others.some(({ fromMs, toMs }) => one.fromMs <= toMs && one.toMs >= fromMs);
 const timeOf = (ms: number): string => new Date(ms).toISOString().slice(11, 19);
 

@@ -15,17 +15,6 @@ import { readFacts } from '../facts.js';
 import type { Turn } from '../site.js';
 import { perform } from '../terminal.js';
 
-/** The tutorial's command on the workstation, because the VM that has the manifest may have been replaced. */
-export function deployCommand(file: string): string {
-  return `scripts/${line('setup/production', 'flotilla deploy').replace('site.yaml', file)} --kubeconfig site.kubeconfig`;
-}
-
-export async function deploy(turn: Turn): Promise<void> {
-  const setVersion = `/name: VERSION/d; /name: CREATE_ADMIN/{p; s/CREATE_ADMIN.*"/VERSION, value: "${turn.number}"/}`;
-  await turn.cluster.onWorkstation(`sed -i '${setVersion}' site.yaml`);
-  await perform(turn, deployCommand('site.yaml'), 'workstation');
-}
-
 export async function changeSetting(turn: Turn): Promise<void> {
   const set = (setting: string) => line('setup/configuration', 'event-ttl=2h').replace('apiServerArgs.event-ttl=2h', setting);
   const pods = String(110 + turn.number);

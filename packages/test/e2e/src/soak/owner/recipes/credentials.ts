@@ -10,7 +10,7 @@ async function issueKubeconfig(turn: Turn, name: string): Promise<void> {
   turn.cluster.write(`${name}.kubeconfig`, await turn.cluster.inRootShell(`cat ${name}.kubeconfig`));
 }
 
-function validUsers({ site }: Turn): readonly string[] {
+export function validUsers({ site }: Turn): readonly string[] {
   return [...site.users].filter(([, isValid]) => isValid).map(([name]) => name);
 }
 

@@ -21,7 +21,8 @@ export async function upgrade(turn: Turn): Promise<void> {
   if (!site.isOnRelease) return;
 
   site.isOnRelease = false;
-  turn.changes.push(/^switches\./, /^bindings\.[\w-]*\/(flotilla|system):(?!user)/);
+  await prints(() => cluster.onWorkstation('curl -sI http://site.example.com/'), /^HTTP\S+ 308/);
+  turn.changes.push(/^bindings\.[\w-]*\/(flotilla|system):(?!user)/);
 }
 
 /** Boots an empty VM, which visitors do not use yet. */

@@ -1,14 +1,27 @@
 import assert from 'node:assert/strict';
 import { block, commandsAfterRestore, inClone, line, setMachines, withRepository } from '../../../systemd/recipes/owner.js';
 import { installKubectl } from '../../../systemd/tutorial-steps.js';
+import { stateInBackup } from '../releases.js';
 import { setInDns, type Turn, withOutage } from '../site.js';
-import { perform } from '../terminal.js';
+import { perform, undisturbed } from '../terminal.js';
+import { validUsers } from './credentials.js';
 import { createCluster, rentVm } from './machines.js';
 import { backUp, lastCompleteBackup } from './repository.js';
 
+/** The last backup, with the release that it has. If it has caught a release or a restore halfway, the owner creates another. */
+async function backupBetweenReleases(turn: Turn) {
+  const read = async () => {
+    const backup = await lastCompleteBackup(turn);
+    const state = stateInBackup(turn.site.applications.site.changes, backup.atMs);
+    return state && { ...backup, state };
+  };
+  return (await read()) ?? (await backUp(turn).then(read)) ?? assert.fail('the repository does not list the new backup');
+}
+
 /** Takes the backup by its ID, because the schedule may save a later one without the deleted namespace. */
 export async function restoreNamespace(turn: Turn): Promise<void> {
-  const { id, atMs } = await lastCompleteBackup(turn);
+  const { id, atMs, state } = await undisturbed(turn, () => backupBetweenReleases(turn));
+  const fromMs = Date.now();
   await withOutage(turn, async () => {
     await perform(turn, line('setup/production', 'delete namespace'));
     turn.rolledBack.push({ fromMs: atMs, toMs: Date.now() });
@@ -16,6 +29,7 @@ export async function restoreNamespace(turn: Turn): Promise<void> {
     await perform(turn, withRepository(turn.cluster, line('operate/backup', '--namespace site').replace('ID', id)));
     await perform(turn, line('setup/production', 'rollout status'));
   });
+  turn.site.applications.site.changes.push({ ...state, fromMs, toMs: Date.now() });
 }
 
 /** Starts with a backup, so that every setting and user must come back. */
@@ -36,6 +50,8 @@ export async function restoreCluster(turn: Turn): Promise<void> {
     const init = printed.match(/flotilla init --.*/g)?.at(-1) ?? assert.fail(`restore printed no init command:\n${printed}`);
     await perform(turn, `${init} --node-name ${cluster.vm(0).name}`);
     await createCluster(turn);
+    const users = await perform(turn, line('security/users', 'user list'));
+    assert.equal(users.match(/ suspended$/gm)?.length ?? 0, validUsers(turn).length, `users are not suspended:\n${users}`);
     for (const command of commandsAfterRestore(printed)) await perform(turn, command);
 
     for (const vm of cluster.vms) await installKubectl(cluster, vm);
