@@ -2,7 +2,7 @@ import type { Cluster } from './cluster.js';
 
 /** A process's health check endpoint. */
 interface HealthEndpoint {
-  /** The base URL under which the process serves its health check and `/metrics`. */
+  /** The base URL under which the process serves its health check, and `/metrics` if it has any. */
   readonly url: string;
   readonly path: string;
 }
