@@ -122,6 +122,9 @@ export async function rollBack(turn: Turn): Promise<void> {
 export async function deployCompose(turn: Turn): Promise<void> {
   needsThisRelease(turn);
   const { shop } = turn.site.applications;
+  // The gateways get access to the certificate of a new site.
+  if (shop.changes.length === 0) turn.changes.push(/^bindings\.shop\/flotilla:node-gateway$/);
+
   const page = { version: turn.number, THEME: `theme-${turn.number}` };
   const first = fromClone(line('applications/compose', '--site web=shop').replace('compose.yaml', 'shop/compose.yaml'));
   // The cluster remembers the site.
