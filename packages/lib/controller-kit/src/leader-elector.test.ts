@@ -5,6 +5,7 @@ import { type Lease, type Persisted, statusErrors } from '@flotilla/api';
 import { ManualClock, seededRandom, silentLogger, sleep } from '@flotilla/base';
 import { LeaderElector, LeadershipLostError, type LeaseLock } from './index.js';
 import type { LeaderElectorOptions } from './leader-elector.js';
+import { isLongLease } from './long-lease.js';
 
 type Spec = NonNullable<Lease['spec']>;
 
@@ -349,6 +350,27 @@ test('a candidate takes a long Lease over in 15 s, after the leader that is cut 
     await pass(clock, 250);
     assert.ok(b.leading, `${sinceWriteMs} ms after a write`);
   }
+});
+
+test('a leader counts a long Lease from the request that read it, so a slow reply does not let it lead beside its successor', async () => {
+  const clock = new ManualClock();
+  const lease = new FakeLease();
+  const lock = lease.lockFor('a');
+  let b: Candidate | undefined;
+  // A candidate shortens the Lease right after the read. The reply is the last to get through.
+  const get: LeaseLock['get'] = async (signal) => {
+    const read = await lock.get(signal);
+    if (!isLongLease(read)) return read;
+    lease.cut.add('a');
+    b = new Candidate('b', lease, clock);
+    await sleep(clock, 4_750);
+    return read;
+  };
+  const a = new Candidate('a', lease, clock, { ...lock, get }, { isAlone: () => true });
+  await settled();
+
+  while (!b?.leading) await pass(clock, 250);
+  assert.ok(a.ended instanceof LeadershipLostError);
 });
 
 test('a leader that can only read stops before its long Lease expires', async () => {
