@@ -201,9 +201,12 @@ const spawners = [
   ...['runtimes/src/local/(exec|main-process|spawn-parent|terminal)', 'runtimes/src/builtin/oci/terminal-relay'],
   'loadbalancer/src/virtual-ip/tracked-script',
   // Programs that get the terminal, or may ask the user.
-  ...['cli/src/commands/doctor/index', 'http/src/dial/exec-plugin', 'machine/src/(distribution/archive|remote/ssh)'],
+  ...['cli/src/commands/doctor/index', 'http/src/dial/exec-plugin', 'machine/src/distribution/archive'],
   'supervisor/src/system/run-in-user-namespace',
-  // Backups, whose callers hold the pipes across requests, and measure progress themselves.
+  // A session whose input is still open when it ends. The runner would wait for the end of that input.
+  'machine/src/remote/ssh',
+  // Backups, whose callers hold the pipes across requests, and measure progress themselves. Unlike the runner, they wait for a
+  // program that they have stopped: restic must remove its lock, and tar must have stopped writing to the volume.
   ...['kubelet/src/backup/tar', 'backup/src/locations/restic'],
 ];
 
