@@ -261,7 +261,7 @@ export {
   outsideReferences,
   referringTypes,
 } from './namespace-boundary/outside-references.js';
-export { isReady, podIsTerminal } from './object-state.js';
+export { isReady, jobFinishedCondition, podIsTerminal } from './object-state.js';
 export {
   apiVersionOf,
   type Draft,

@@ -1,5 +1,10 @@
-interface WithConditions {
-  readonly status?: { readonly conditions?: readonly { readonly type: string; readonly status: string }[] };
+interface StateCondition {
+  readonly type: string;
+  readonly status: string;
+}
+
+interface WithConditions<Condition = StateCondition> {
+  readonly status?: { readonly conditions?: readonly Condition[] };
 }
 
 /** Whether the Ready condition of a Node or a pod is True. */
@@ -9,4 +14,9 @@ export function isReady(object: WithConditions | undefined): boolean {
 
 export function podIsTerminal({ status }: { readonly status?: { readonly phase?: string } }): boolean {
   return status?.phase === 'Succeeded' || status?.phase === 'Failed';
+}
+
+/** A Job's true `Complete` or `Failed` condition, or undefined if it has not finished. */
+export function jobFinishedCondition<Condition extends StateCondition>(job: WithConditions<Condition>): Condition | undefined {
+  return job.status?.conditions?.find(({ type, status }) => (type === 'Complete' || type === 'Failed') && status === 'True');
 }

@@ -1,4 +1,5 @@
 import {
+  type Container,
   cronJobLabel,
   isConsolePod,
   type Job,
@@ -60,6 +61,24 @@ export async function jobsOf(client: ApiClient, { metadata: { namespace, uid } }
   return items.filter(({ metadata }) => metadata.ownerReferences?.some((owner) => owner.uid === uid));
 }
 
+interface PodQuery {
+  readonly namespace: string;
+  readonly selectors: readonly string[];
+  readonly fieldSelector?: string | undefined;
+}
+
+/** Lists the pods that match any of the selectors, oldest first. */
+export async function listPods(client: ApiClient, query: PodQuery, signal?: AbortSignal): Promise<readonly Persisted<Pod>[]> {
+  const { namespace, selectors, fieldSelector } = query;
+  const pods = client.resource(resourceTypes.pods);
+  const lists = await Promise.all(
+    selectors.map((labelSelector) => pods.list({ namespace, labelSelector, fieldSelector, signal })),
+  );
+  return lists
+    .flatMap(({ items }) => items)
+    .sort((a, b) => compareText(a.metadata.creationTimestamp, b.metadata.creationTimestamp));
+}
+
 /** Chooses the pod that is most likely to have a log: started, then ready, then restarted most often, then the oldest. */
 export async function choosePod(client: ApiClient, namespace: string, selector: string): Promise<string> {
   const listed = await client.resource(resourceTypes.pods).list({ namespace, labelSelector: selector });
@@ -99,4 +118,16 @@ export function chooseContainer(
   const names = all.map(({ name }, index) => (index < spec.containers.length ? name : `${name} (init)`));
   if (names.length > 1) notify(`Defaulted container "${names[0]}" out of: ${names.join(', ')}`);
   return names[0];
+}
+
+/** @throws ConfigError if there are pods, and none has the container */
+export function checkContainer(pods: readonly Pod[], container: string | undefined): void {
+  const all = pods.flatMap(({ spec }) => [...spec.containers, ...(spec.initContainers ?? [])]);
+  if (container === undefined || all.length === 0) return;
+  if (!all.some(({ name }) => name === container)) throw noSuchContainer(container, all);
+}
+
+export function noSuchContainer(name: string | undefined, containers: readonly Container[]): ConfigError {
+  const names = new Set(containers.map((container) => container.name));
+  return new ConfigError(`there is no container "${name}"; choose one of: ${[...names].join(', ')}`);
 }

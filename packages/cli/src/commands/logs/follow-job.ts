@@ -1,11 +1,7 @@
 import { addAbortListener } from 'node:events';
-import { type Job, type Persisted, resourceTypes } from '@flotilla/api';
+import { type Job, jobFinishedCondition, type Persisted, resourceTypes } from '@flotilla/api';
 import { type ApiClient, Informer } from '@flotilla/client';
 import type { LogFollower } from './log-follower.js';
-
-export function endOf({ status }: Job): string | undefined {
-  return status?.conditions?.find(({ type, status: is }) => ['Complete', 'Failed'].includes(type) && is === 'True')?.type;
-}
 
 /**
  * Runs the follower until the Job has ended or is deleted, and all output is printed.
@@ -19,7 +15,7 @@ export async function followJob(
 ): Promise<Persisted<Job>> {
   const { name, namespace } = job.metadata;
   const last = Promise.withResolvers<Persisted<Job>>();
-  const see = (current: Persisted<Job>) => void (endOf(current) !== undefined && last.resolve(current));
+  const see = (current: Persisted<Job>) => void (jobFinishedCondition(current) !== undefined && last.resolve(current));
 
   // A watch, because a Job with a TTL or a history limit of 0 is deleted as soon as it ends.
   const options = { namespace, fieldSelector: `metadata.name=${name}`, initialResourceVersion: '' } as const;

@@ -5,7 +5,7 @@ import { openCluster } from '@flotilla/cluster';
 import { ConfigError, durationFlag, integerFlag } from '@flotilla/process';
 import { defineCommand } from '../command.js';
 import { addKubeconfigFlag, type KubeconfigFlags } from '../kubeconfig-flag.js';
-import { chooseContainer, choosePod, resolveSubject, type Subject } from './choose-pod.js';
+import { checkContainer, chooseContainer, choosePod, listPods, resolveSubject, type Subject } from './choose-pod.js';
 import { follow, formatter } from './follow.js';
 import { type LogSearch, searchLogs } from './search-logs.js';
 
@@ -97,16 +97,9 @@ async function print(client: ApiClient, search: LogSearch, flags: LogFlags): Pro
 /** Tells a mistyped name from a search without a match. */
 async function explainNoLines(client: ApiClient, { namespace, pod, selectors, container }: LogSearch): Promise<void> {
   const fieldSelector = pod === undefined ? undefined : `metadata.name=${pod}`;
-  const pods = client.resource(resourceTypes.pods);
-  const lists = await Promise.all(selectors.map((labelSelector) => pods.list({ namespace, labelSelector, fieldSelector })));
-  const items = lists.flatMap((list) => list.items);
-  if (items.length === 0) return console.error(`No resources found in ${namespace} namespace.`);
-
-  const names = new Set(
-    items.flatMap(({ spec }) => [...spec.containers, ...(spec.initContainers ?? [])]).map(({ name }) => name),
-  );
-  if (container !== undefined && !names.has(container))
-    throw new ConfigError(`there is no container "${container}"; choose one of: ${[...names].join(', ')}`);
+  const pods = await listPods(client, { namespace, selectors, fieldSelector });
+  if (pods.length === 0) console.error(`No resources found in ${namespace} namespace.`);
+  checkContainer(pods, container);
 }
 
 /** Streams one container's log. For a deleted pod, prints the logs that its node has retained. */

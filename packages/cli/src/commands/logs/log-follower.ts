@@ -9,10 +9,9 @@ import {
   podIsTerminal,
   resourceTypes,
 } from '@flotilla/api';
-import { compareText, errorMessage, lineBatches, sleep } from '@flotilla/base';
+import { errorMessage, lineBatches, sleep } from '@flotilla/base';
 import { type ApiClient, Informer, resourcePath } from '@flotilla/client';
-import { ConfigError } from '@flotilla/process';
-import { chooseContainer } from './choose-pod.js';
+import { checkContainer, chooseContainer, listPods } from './choose-pod.js';
 import { LogCursor } from './log-cursor.js';
 import { type LogLine, searchLogs } from './search-logs.js';
 
@@ -85,8 +84,8 @@ export class LogFollower {
 
   async #follow(until: Promise<unknown>): Promise<void> {
     const { namespace, selectors, fieldSelector, tail } = this.#options;
-    const existing = await this.#list();
-    this.#checkContainer(existing);
+    const existing = await listPods(this.#client, this.#options, this.#stop.signal);
+    checkContainer(existing, this.#options.container);
     // Finished pods come first and one at a time, so that the runs of a CronJob are in order.
     for (const pod of existing.filter(podIsTerminal)) {
       this.#see(pod, tail);
@@ -107,33 +106,11 @@ export class LogFollower {
 
     await until;
     try {
-      for (const pod of await this.#list()) this.#see(pod);
+      for (const pod of await listPods(this.#client, this.#options, this.#stop.signal)) this.#see(pod);
     } finally {
       await Promise.all(this.#reading);
     }
     this.#stop.signal.throwIfAborted();
-  }
-
-  /** Oldest first. */
-  async #list(): Promise<readonly Persisted<Pod>[]> {
-    const { namespace, selectors, fieldSelector } = this.#options;
-    const pods = this.#client.resource(resourceTypes.pods);
-    const { signal } = this.#stop;
-    const lists = await Promise.all(
-      selectors.map((labelSelector) => pods.list({ namespace, labelSelector, fieldSelector, signal })),
-    );
-    return lists
-      .flatMap(({ items }) => items)
-      .sort((a, b) => compareText(a.metadata.creationTimestamp, b.metadata.creationTimestamp));
-  }
-
-  #checkContainer(pods: readonly Pod[]): void {
-    const { container } = this.#options;
-    const names = new Set(
-      pods.flatMap(({ spec }) => [...spec.containers, ...(spec.initContainers ?? [])]).map(({ name }) => name),
-    );
-    if (container !== undefined && names.size > 0 && !names.has(container))
-      throw new ConfigError(`there is no container "${container}"; choose one of: ${[...names].join(', ')}`);
   }
 
   #see(pod: Persisted<Pod>, tail?: number): void {

@@ -7,8 +7,7 @@ import {
   consoleNames,
   type Pod,
 } from '@flotilla/api';
-import { ConfigError } from '@flotilla/process';
-import { chooseContainer } from '../logs/choose-pod.js';
+import { chooseContainer, noSuchContainer } from '../logs/choose-pod.js';
 import type { Release } from './running-release.js';
 
 const { preHook, postHook, hookContainer, hookTimeout } = backupAnnotations;
@@ -30,10 +29,7 @@ export function consolePodOf(release: Release, request: ConsoleRequest): Pod {
   const { metadata = {}, spec: given = { containers: [] } } = release.template;
   const name = request.container ?? chooseContainer({ metadata, spec: given });
   const container = given.containers.find((one) => one.name === name);
-  if (container === undefined) {
-    const names = given.containers.map((one) => one.name).join(', ');
-    throw new ConfigError(`there is no container "${name}"; choose one of: ${names}`);
-  }
+  if (container === undefined) throw noSuchContainer(name, given.containers);
 
   // With the workload's hostname, that name would lead to the console. With its priority, the console could evict other pods.
   const { hostname, hostnameOverride, subdomain, setHostnameAsFQDN, priorityClassName, priority, preemptionPolicy, ...rest } =

@@ -3,6 +3,7 @@ import {
   consoleNames,
   ignoreNotFound,
   type Job,
+  jobFinishedCondition,
   jobSpecOf,
   labelSelectorText,
   type Persisted,
@@ -13,7 +14,7 @@ import type { ApiClient } from '@flotilla/client';
 import { ConfigError } from '@flotilla/process';
 import { diagnose } from '@flotilla/why';
 import { jobsOf } from '../logs/choose-pod.js';
-import { endOf, followJob } from '../logs/follow-job.js';
+import { followJob } from '../logs/follow-job.js';
 import { instanceOf, LogFollower } from '../logs/log-follower.js';
 import { diagnosisIntervalMs, pollMs, removalMsMax } from './limits.js';
 import { failure, type RunOptions, StartWatch } from './start-watch.js';
@@ -52,8 +53,9 @@ export async function runCronJob(client: ApiClient, cronJob: Persisted<CronJob>,
     done.abort();
   }
 
-  if (endOf(last) === undefined) throw new ConfigError(`job/${name} was deleted before it ended; run it again`);
-  if (endOf(last) === 'Failed') throw failure(`job/${name} failed`, await diagnose(client, resourceTypes.jobs, last));
+  const end = jobFinishedCondition(last);
+  if (end === undefined) throw new ConfigError(`job/${name} was deleted before it ended; run it again`);
+  if (end.type === 'Failed') throw failure(`job/${name} failed`, await diagnose(client, resourceTypes.jobs, last));
   console.error(`job/${name} completed`);
   return 0;
 }
@@ -61,7 +63,7 @@ export async function runCronJob(client: ApiClient, cronJob: Persisted<CronJob>,
 async function refuseOverlap(client: ApiClient, cronJob: Persisted<CronJob>): Promise<void> {
   const { concurrencyPolicy = 'Allow' } = cronJob.spec;
   if (concurrencyPolicy === 'Allow') return;
-  const active = (await jobsOf(client, cronJob)).find((job) => endOf(job) === undefined);
+  const active = (await jobsOf(client, cronJob)).find((job) => jobFinishedCondition(job) === undefined);
   if (active === undefined) return;
 
   const { name, namespace } = active.metadata;

@@ -1,13 +1,12 @@
 // A finished Job must not run again. If it were left out, the next apply or its operator would create it, and so run it.
 // So it is created suspended, gets its saved status, and only then its saved `suspend`.
-import type { Job, KubernetesObject, Persisted } from '@flotilla/api';
+import { type Job, jobFinishedCondition, type KubernetesObject, type Persisted } from '@flotilla/api';
 import type { WriteOptions } from '@flotilla/client';
 import type { RestoreItem } from './live-objects.js';
 
 export function isFinishedJob(object: KubernetesObject): object is Job & { readonly status: object } {
   if (object.apiVersion !== 'batch/v1' || object.kind !== 'Job') return false;
-  const { conditions = [] } = (object as Job).status ?? {}; // The cast is safe, because of the kind.
-  return conditions.some(({ type, status }) => ['Complete', 'Failed'].includes(type) && status === 'True');
+  return jobFinishedCondition(object as Job) !== undefined; // The cast is safe, because of the kind.
 }
 
 /** Gives a Job that was created suspended the end that it had. Any other object stays as it is. */

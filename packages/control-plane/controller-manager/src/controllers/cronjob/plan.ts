@@ -1,6 +1,13 @@
-import { type CronJob, type Job, jobSpecOf, type ObjectReference, type Persisted, resourceTypes } from '@flotilla/api';
+import {
+  type CronJob,
+  type Job,
+  jobFinishedCondition,
+  jobSpecOf,
+  type ObjectReference,
+  type Persisted,
+  resourceTypes,
+} from '@flotilla/api';
 import { controllerReference } from '@flotilla/controller-kit';
-import { jobFinishedCondition } from '../../shared/job-end.js';
 import type { ZoneOffset } from './next-time.js';
 import { aheadMsMax } from './schedule.js';
 

@@ -1,4 +1,12 @@
-import { type CronJob, type CronJobStatus, consoleNames, hasReason, type Job, type Persisted } from '@flotilla/api';
+import {
+  type CronJob,
+  type CronJobStatus,
+  consoleNames,
+  hasReason,
+  type Job,
+  jobFinishedCondition,
+  type Persisted,
+} from '@flotilla/api';
 import { type Clock, errorMessage } from '@flotilla/base';
 import type { Informer } from '@flotilla/client';
 import {
@@ -13,7 +21,6 @@ import {
 import type { Histogram } from 'prom-client';
 import { createOnce } from '../../shared/create-once.js';
 import { dependentsOf } from '../../shared/dependents.js';
-import { jobFinishedCondition } from '../../shared/job-end.js';
 import { unlessNotFound } from '../../shared/not-found.js';
 import { writeStatus } from '../../shared/write-status.js';
 import { jobAt, jobNameAt, planCleanup, referenceTo } from './plan.js';

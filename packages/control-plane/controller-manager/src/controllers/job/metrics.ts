@@ -1,6 +1,5 @@
-import type { Job } from '@flotilla/api';
+import { type Job, jobFinishedCondition } from '@flotilla/api';
 import type { Informer } from '@flotilla/client';
-import { jobFinishedCondition } from '../../shared/job-end.js';
 import type { ControllerMetrics } from '../../shared/metrics.js';
 import { isManagedExternally } from './job-pods.js';
 

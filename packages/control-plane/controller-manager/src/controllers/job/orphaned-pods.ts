@@ -1,8 +1,7 @@
-import { type Job, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
+import { type Job, jobFinishedCondition, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
 import { type Informer, keyOf, ownerUidIndex } from '@flotilla/client';
 import { controllerOf, done, matching, only, ownerKeyOf, type Runnable } from '@flotilla/controller-kit';
 import type { ControllerContext } from '../../controller.js';
-import { jobFinishedCondition } from '../../shared/job-end.js';
 import { unlessNotFound } from '../../shared/not-found.js';
 import type { TrackingFinalizers } from './finalizers.js';
 import { isManagedExternally, isTracked } from './job-pods.js';

@@ -1,7 +1,6 @@
-import type { Job, Persisted, Pod } from '@flotilla/api';
+import { type Job, jobFinishedCondition, type Persisted, type Pod } from '@flotilla/api';
 import type { Clock, Random } from '@flotilla/base';
 import { done, type EventRecorder, hasReachedVersion, type ReconcileResult } from '@flotilla/controller-kit';
-import { jobFinishedCondition } from '../../shared/job-end.js';
 import { type OwnedPods, recheckMs } from '../../shared/pods/owned-pods.js';
 import { writeStatus } from '../../shared/write-status.js';
 import { type Failures, withNewFailures } from './backoff.js';

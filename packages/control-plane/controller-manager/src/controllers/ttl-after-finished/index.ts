@@ -1,10 +1,9 @@
-import { type Job, resourceTypes } from '@flotilla/api';
+import { type Job, jobFinishedCondition, resourceTypes } from '@flotilla/api';
 import { ClockSteps } from '@flotilla/base';
 import { keyOf, splitKey } from '@flotilla/client';
 import { done, matching } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { followingClockSteps } from '../../shared/clock-steps.js';
-import { jobFinishedCondition } from '../../shared/job-end.js';
 import { unlessNotFound } from '../../shared/not-found.js';
 
 const name = 'ttl-after-finished-controller';
