@@ -567,6 +567,9 @@ importers:
       '@flotilla/cel':
         specifier: workspace:*
         version: link:../../lib/cel
+      '@flotilla/config':
+        specifier: workspace:*
+        version: link:../../lib/config
       '@flotilla/http':
         specifier: workspace:*
         version: link:../../lib/http
@@ -745,6 +748,9 @@ importers:
       '@flotilla/client':
         specifier: workspace:*
         version: link:../../lib/client
+      '@flotilla/config':
+        specifier: workspace:*
+        version: link:../../lib/config
       '@flotilla/controller-kit':
         specifier: workspace:*
         version: link:../../lib/controller-kit
@@ -763,9 +769,6 @@ importers:
       '@flotilla/tracing':
         specifier: workspace:*
         version: link:../../lib/tracing
-      '@flotilla/yaml':
-        specifier: workspace:*
-        version: link:../../lib/yaml
       prom-client:
         specifier: 15.1.3
         version: 15.1.3
@@ -996,12 +999,31 @@ importers:
       '@flotilla/client':
         specifier: workspace:*
         version: link:../client
+      '@flotilla/config':
+        specifier: workspace:*
+        version: link:../config
       '@flotilla/controller-kit':
         specifier: workspace:*
         version: link:../controller-kit
       '@flotilla/process':
         specifier: workspace:*
         version: link:../process
+      '@flotilla/system':
+        specifier: workspace:*
+        version: link:../system
+    devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../../test/testing
+      '@types/node':
+        specifier: 26.6.13
+        version: 26.6.13
+
+  packages/lib/config:
+    dependencies:
+      '@flotilla/base':
+        specifier: workspace:*
+        version: link:../base
       '@flotilla/system':
         specifier: workspace:*
         version: link:../system
@@ -1119,6 +1141,9 @@ importers:
       '@flotilla/base':
         specifier: workspace:*
         version: link:../base
+      '@flotilla/config':
+        specifier: workspace:*
+        version: link:../config
       '@flotilla/feature-gates':
         specifier: workspace:*
         version: link:../feature-gates
@@ -1232,15 +1257,15 @@ importers:
       '@flotilla/base':
         specifier: workspace:*
         version: link:../base
+      '@flotilla/config':
+        specifier: workspace:*
+        version: link:../config
       '@flotilla/protobuf':
         specifier: workspace:*
         version: link:../protobuf
       '@flotilla/system':
         specifier: workspace:*
         version: link:../system
-      '@flotilla/yaml':
-        specifier: workspace:*
-        version: link:../yaml
     devDependencies:
       '@flotilla/testing':
         specifier: workspace:*
@@ -1267,15 +1292,15 @@ importers:
       '@flotilla/base':
         specifier: workspace:*
         version: link:../../lib/base
+      '@flotilla/config':
+        specifier: workspace:*
+        version: link:../../lib/config
       '@flotilla/http':
         specifier: workspace:*
         version: link:../../lib/http
       '@flotilla/system':
         specifier: workspace:*
         version: link:../../lib/system
-      '@flotilla/yaml':
-        specifier: workspace:*
-        version: link:../../lib/yaml
       tar-stream:
         specifier: 3.3.0
         version: 3.3.0(patch_hash=9868e308cae0725c2828c803b82005ad7457d6feb853133724bd5491f7a514ef)(bare-buffer@3.7.5)
@@ -1304,6 +1329,9 @@ importers:
       '@flotilla/client':
         specifier: workspace:*
         version: link:../../lib/client
+      '@flotilla/config':
+        specifier: workspace:*
+        version: link:../../lib/config
       '@flotilla/controller-kit':
         specifier: workspace:*
         version: link:../../lib/controller-kit
@@ -1390,6 +1418,9 @@ importers:
       '@flotilla/base':
         specifier: workspace:*
         version: link:../../lib/base
+      '@flotilla/config':
+        specifier: workspace:*
+        version: link:../../lib/config
       '@flotilla/http':
         specifier: workspace:*
         version: link:../../lib/http
@@ -1529,6 +1560,9 @@ importers:
       '@flotilla/cluster':
         specifier: workspace:*
         version: link:../cluster
+      '@flotilla/config':
+        specifier: workspace:*
+        version: link:../../lib/config
       '@flotilla/http':
         specifier: workspace:*
         version: link:../../lib/http

@@ -1,6 +1,7 @@
 import { type Clock, errorMessage, type Logger, NotYet, waitFor, withDeadline } from '@flotilla/base';
-import { ConfigError, type DaemonContext, readConfigBytes, reloadingTls } from '@flotilla/process';
+import { ConfigError, type DaemonContext, reloadingTls } from '@flotilla/process';
 import { type KeyValueStore, openDetected } from '@flotilla/store-client';
+import { readConfigBytes } from '@flotilla/system';
 import type { Tracer } from '@flotilla/tracing';
 import type { ApiServerFlags } from './config.js';
 import { storeConnectTimeoutMs, storeProbeTimeoutMs, storeRetryMs } from './limits.js';

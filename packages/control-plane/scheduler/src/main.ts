@@ -80,5 +80,5 @@ async function tracerOf(flags: Flags, context: DaemonContext): Promise<Tracer | 
   if (file === undefined) return undefined;
   const { openTracer, readTracingFile } = await import('@flotilla/tracing');
   const instance = { 'service.instance.id': `${bindAddress}:${securePort}`, 'host.name': hostname() };
-  return openTracer(await readTracingFile(file), { 'service.name': 'kube-scheduler', ...instance }, context);
+  return openTracer(readTracingFile(file), { 'service.name': 'kube-scheduler', ...instance }, context);
 }

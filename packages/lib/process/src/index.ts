@@ -51,7 +51,7 @@ export { enterSandbox, type SandboxPlan, sandboxEnvironment } from './native/ent
 export { type Koffi, loadKoffi } from './native/load-koffi.js';
 export { feedWatchdog, notifyReady } from './native/notify-ready.js';
 export { type ReloadingFile, reloadingConfig, reloadingFile } from './reloading/reloading-file.js';
-export { type FileWatch, filePollIntervalMs, readConfigBytes, watchFiles } from './reloading/watch-files.js';
+export { type FileWatch, filePollIntervalMs, watchFiles } from './reloading/watch-files.js';
 export { clientFilter, type IsAllowed, type NodeAddresses } from './serving/client-filter.js';
 export { type HealthCheck, type HealthOptions, type HealthServer, runChecks, serveHealth } from './serving/health.js';
 export { HealthMetrics } from './serving/health-metrics.js';

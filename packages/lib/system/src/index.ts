@@ -78,7 +78,7 @@ export { runProgram, runProgramSync } from './programs/run-program.js';
 export { killGroup, noTimeout } from './programs/running-program.js';
 export { followProgram, streamProgram } from './programs/stream-program.js';
 export { pathExists, readIfPossible, readUnlessMissing } from './read-file.js';
-export { FileTooLargeError, fileLimits, readLimited, readLimitedAsync } from './read-limited.js';
+export { FileTooLargeError, fileLimits, readConfigBytes, readLimited, readLimitedAsync } from './read-limited.js';
 export { relayDatagrams } from './relay-datagrams.js';
 export { requireStdio } from './require-stdio.js';
 export { type ListedRoute, podClashes, routeProtocol, routeText, serviceClashes } from './route-overlap.js';

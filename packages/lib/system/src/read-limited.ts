@@ -1,5 +1,5 @@
 import { closeSync, createReadStream, fstatSync, openSync, readSync } from 'node:fs';
-import { ConfigError } from '@flotilla/base';
+import { ConfigError, errorMessage } from '@flotilla/base';
 
 export interface FileLimit {
   readonly mebibytes: number;
@@ -56,6 +56,21 @@ export function readLimited(path: string | 0, limit: FileLimit = fileLimits.conf
     return Buffer.concat(chunks);
   } finally {
     if (path !== 0) closeSync(fd);
+  }
+}
+
+/**
+ * `readLimited` for a file that a flag names.
+ * @param label precedes the error, such as `--config`
+ * @throws ConfigError, worded like Go's `open <path>: …` errors
+ */
+export function readConfigBytes(path: string, label?: string): Buffer {
+  try {
+    return readLimited(path);
+  } catch (error) {
+    if (error instanceof FileTooLargeError) throw error;
+    const reason = errorMessage(error).replace(/^\w+: (.*), open .*$/, '$1');
+    throw new ConfigError(`${label === undefined ? '' : `${label}: `}open ${path}: ${reason}`);
   }
 }
 

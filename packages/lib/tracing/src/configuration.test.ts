@@ -20,13 +20,10 @@ test('accepts endpoints in gRPC target syntax', () => {
 
 test('rejects an invalid configuration and names the field', () => {
   for (const [members, message] of [
-    [{ samplingRatePerMillion: -1 }, 'samplingRatePerMillion: Invalid value: -1: sampling rate must be positive'],
-    [
-      { samplingRatePerMillion: 1_000_001 },
-      'samplingRatePerMillion: Invalid value: 1000001: sampling rate per million must be less than or equal to one million',
-    ],
-    [{ samplingRatePerMillion: '1' }, 'samplingRatePerMillion: Invalid value: "1": must be an integer'],
-    [{ rate: 1 }, 'strict decoding error: unknown field "rate"'],
+    [{ samplingRatePerMillion: -1 }, 'samplingRatePerMillion: want an integer from 0 to 1000000, not -1'],
+    [{ samplingRatePerMillion: 1_000_001 }, 'samplingRatePerMillion: want an integer from 0 to 1000000, not 1000001'],
+    [{ samplingRatePerMillion: '1' }, 'samplingRatePerMillion: want an integer'],
+    [{ rate: 1 }, 'unknown field "rate"'],
     [{ endpoint: 'a b:1' }, 'endpoint: Invalid value: "a b:1": want host:port'],
     [{ endpoint: 'otel:99999' }, 'endpoint: Invalid value: "otel:99999": want host:port'],
     [{ endpoint: '' }, 'endpoint: Invalid value: "": want host:port'],
@@ -50,12 +47,14 @@ test('reads a TracingConfiguration file of any supported API version, and reject
     );
   const header = 'apiVersion: apiserver.config.k8s.io/v1\nkind: TracingConfiguration\n';
   for (const [text, message] of [
-    ['', /^failed to read tracing config: no kind "" is registered for version ""/],
-    ['kind: Policy\n', /^failed to read tracing config: no kind "Policy" is registered for version ""/],
-    ['kind: [\n', /^failed to read tracing config: /],
-    [`${header}rate: 1\n`, /^failed to read tracing config: strict decoding error: unknown field "rate"$/],
-    [`${header}samplingRatePerMillion: -1\n`, /^failed to validate tracing configuration: .* sampling rate must be positive$/],
+    ['', /tracing\.yaml: want a mapping/],
+    ['kind: Policy\n', /tracing\.yaml: no kind "Policy" is registered for version ""/],
+    ['kind: [\n', /^--tracing-config-file .*tracing\.yaml: .*line/],
+    [`${header}rate: 1\n`, /tracing\.yaml: unknown field "rate"$/],
+    [`${header}samplingRatePerMillion: -1\n`, /tracing\.yaml: samplingRatePerMillion: .*, not -1$/],
   ] as const)
     await assert.rejects(read(text), { name: 'ConfigError', message });
-  await assert.rejects(readTracingFile(`${file}.missing`), { message: `tracing-config-file ${file}.missing does not exist` });
+  assert.throws(() => readTracingFile(`${file}.missing`), {
+    message: `--tracing-config-file: open ${file}.missing: no such file or directory`,
+  });
 });

@@ -1,7 +1,6 @@
-import { existsSync } from 'node:fs';
-import { ConfigError, errorMessage, urlHost } from '@flotilla/base';
+import { urlHost } from '@flotilla/base';
+import { ConfigNode, readConfigFile } from '@flotilla/config';
 import type { Target } from '@flotilla/protobuf/grpc';
-import { readLimited } from '@flotilla/system';
 
 /** Kubernetes' TracingConfiguration, used by the API server and the kubelet. */
 export interface TracingConfiguration {
@@ -16,76 +15,27 @@ const apiVersions = ['v1', 'v1beta1', 'v1alpha1'].map((version) => `apiserver.co
 const defaultPort = 4317;
 const rateMax = 1_000_000;
 
-type Members = Readonly<Record<string, unknown>>;
-
 /**
- * Strictly decodes and validates a tracing configuration.
- * @throws ConfigError with Kubernetes' message
+ * Validates the tracing settings of another file, or of flags.
+ * @throws ConfigError
  */
-export function tracingConfiguration(members: Members): TracingConfiguration {
-  return validated(decoded(members));
+export function tracingConfiguration(members: Readonly<Record<string, unknown>>): TracingConfiguration {
+  return readFields(new ConfigNode(members));
 }
 
-/**
- * Reads a file that contains a `TracingConfiguration`.
- * @throws ConfigError with Kubernetes' message
- */
-export async function readTracingFile(file: string): Promise<TracingConfiguration> {
-  if (!existsSync(file)) throw new ConfigError(`tracing-config-file ${file} does not exist`);
-  const { parseConfig } = await import('@flotilla/yaml'); // loaded lazily: rarely needed
-  const read = () => decoded(membersOf(parseConfig(readLimited(file))));
-  const configuration = explained('failed to read tracing config', read);
-  return explained('failed to validate tracing configuration', () => validated(configuration));
+/** @throws ConfigError */
+export function readTracingFile(file: string): TracingConfiguration {
+  return readFields(readConfigFile(file, { label: '--tracing-config-file' }).ofKind(kind, apiVersions));
 }
 
-function explained<T>(what: string, work: () => T): T {
-  try {
-    return work();
-  } catch (error) {
-    throw new ConfigError(`${what}: ${errorMessage(error)}`);
-  }
-}
+function readFields(node: ConfigNode): TracingConfiguration {
+  const endpoint = node.text('endpoint');
+  const rate = node.integer('samplingRatePerMillion', 0, rateMax);
+  node.end();
 
-function membersOf(document: unknown): Members {
-  const { kind: found = '', apiVersion = '', ...members } = isMapping(document) ? document : {};
-  if (found !== kind || !apiVersions.includes(String(apiVersion)))
-    throw new ConfigError(
-      `no kind "${found}" is registered for version "${apiVersion}": want ${kind} of ${apiVersions.join(' or ')}`,
-    );
-  return members;
-}
-
-function isMapping(value: unknown): value is Members {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
-function decoded({ endpoint, samplingRatePerMillion: rate, ...others }: Members): TracingConfiguration {
-  const [unknown] = Object.keys(others);
-  if (unknown !== undefined) throw new ConfigError(`strict decoding error: unknown field ${JSON.stringify(unknown)}`);
-  if (isGiven(endpoint) && typeof endpoint !== 'string') throw invalid('endpoint', endpoint, 'must be a string');
-  if (isGiven(rate) && !Number.isInteger(rate)) throw invalid('samplingRatePerMillion', rate, 'must be an integer');
-  return {
-    ...(typeof endpoint === 'string' && { endpoint }),
-    ...(typeof rate === 'number' && { samplingRatePerMillion: rate }),
-  };
-}
-
-function isGiven(value: unknown): boolean {
-  return value !== undefined && value !== null;
-}
-
-function validated(configuration: TracingConfiguration): TracingConfiguration {
-  const { endpoint, samplingRatePerMillion: rate = 0 } = configuration;
-  if (rate < 0) throw invalid('samplingRatePerMillion', rate, 'sampling rate must be positive');
-  if (rate > rateMax)
-    throw invalid('samplingRatePerMillion', rate, 'sampling rate per million must be less than or equal to one million');
   const problem = endpoint === undefined ? undefined : endpointProblem(endpoint);
-  if (problem !== undefined) throw invalid('endpoint', endpoint, problem);
-  return configuration;
-}
-
-function invalid(name: string, value: unknown, why: string): ConfigError {
-  return new ConfigError(`${name}: Invalid value: ${JSON.stringify(value)}: ${why}`);
+  if (problem !== undefined) throw node.problem(`endpoint: Invalid value: ${JSON.stringify(endpoint)}: ${problem}`);
+  return { ...(endpoint !== undefined && { endpoint }), ...(rate !== undefined && { samplingRatePerMillion: rate }) };
 }
 
 /** Parses a collector endpoint in gRPC target syntax. */

@@ -200,7 +200,7 @@ function hasCgroupV2(): boolean {
 
 function thresholdsOf(settings: KubeletSettings): readonly Threshold[] {
   try {
-    return readThresholds(settings, kubeletConfiguration.evictionHard.read(kubeletConfiguration.evictionHard.byDefault));
+    return readThresholds(settings, kubeletConfiguration.evictionHard.readDefault());
   } catch (error) {
     throw new ConfigError(`--config: ${errorMessage(error)}`);
   }

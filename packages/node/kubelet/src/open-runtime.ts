@@ -59,7 +59,7 @@ export async function openRuntime(
         import('@flotilla/runtimes/builtin'),
         import('@flotilla/images'),
       ]);
-      const hosts = registries === undefined ? {} : await readRegistryHosts(registries);
+      const hosts = registries === undefined ? {} : readRegistryHosts(registries);
       const builtin = await BuiltinRuntime.open({
         ...options,
         collection: housekeeping.images,

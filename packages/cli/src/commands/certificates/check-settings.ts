@@ -29,9 +29,9 @@ export function refuseSizeChange(pkiDir: string, cluster: Cluster): void {
 }
 
 /** @throws ConfigError if the registries file is invalid, or if it or a CA file is missing */
-export async function checkRegistries(path: string): Promise<void> {
+export function checkRegistries(path: string): void {
   const hint = 'put it in the directory that CONFIG_DIR names, which the hosts see as /etc/flotilla';
   if (!existsSync(path)) throw new ConfigError(`REGISTRIES_FILE: ${path} does not exist; ${hint}`);
-  for (const [host, { ca }] of Object.entries(await readRegistryHosts(path)))
+  for (const [host, { ca }] of Object.entries(readRegistryHosts(path)))
     if (ca !== undefined && !existsSync(ca)) throw new ConfigError(`${path}: the CA of ${host}, ${ca}, does not exist; ${hint}`);
 }

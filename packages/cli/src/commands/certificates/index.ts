@@ -29,7 +29,7 @@ export const certificates = defineCommand<Flags>({
       refuseSizeChange(pkiDir, cluster);
       readComponentArgs(options);
       const registries = registriesPath(options);
-      if (registries !== undefined) await checkRegistries(registries);
+      if (registries !== undefined) checkRegistries(registries);
     }
     console.log(`${await ensureClusterPki(pkiDir, cluster, systemClock.wallMs())} files written to ${pkiDir}`);
     const hasOwnEncryption = readComponentArgs(options).apiserver?.some((arg) => arg.startsWith('--encryption-provider-config='));

@@ -37,7 +37,7 @@ export async function runImageAction(action: ImageAction, positional: readonly s
   const cri = imageDir === undefined ? CriNodeImages.of(join(data, 'kubelet'), systemClock) : undefined;
 
   if (cri === undefined) {
-    const hosts = registries === undefined ? {} : await readRegistryHosts(registries);
+    const hosts = registries === undefined ? {} : readRegistryHosts(registries);
     const mirrorCredentials = (image: string) => dockerCredentials(image, log);
     const dir = imageDir ?? join(data, 'images');
     return run(

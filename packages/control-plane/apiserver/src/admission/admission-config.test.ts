@@ -138,7 +138,7 @@ test('limitedResources admits what it names only under a covering quota', async 
 
 test('rejects admission plugin settings that would not be enforced', () => {
   assert.throws(() => config(podSecurityConfig({ defaults: { enforce: 'strict' } })), /defaults\.enforce: .*must be one of/);
-  assert.throws(() => config(podSecurityConfig({ defaults: { enforced: 'baseline' } })), /enforced: unknown field/);
+  assert.throws(() => config(podSecurityConfig({ defaults: { enforced: 'baseline' } })), /unknown field ".*defaults\.enforced"/);
   assert.throws(() => config({ name: 'EventRateLimit', configuration: {} }), /settings for EventRateLimit are not supported/);
 });
 

@@ -1,6 +1,7 @@
 import { dirname, isAbsolute, resolve } from 'node:path';
+import type { ConfigNode } from '@flotilla/config';
 import type { IgnoredSetting } from '@flotilla/process';
-import { type ConfigNode, readConfigDocument, readConfigMapping } from '../config-document.js';
+import { readConfigMapping } from '../config-files.js';
 import { WebhookCredentials } from '../webhooks/webhook-credentials.js';
 import { type NodeSelectorConfig, readNodeSelectorConfig } from './plugins/pod-node-selector/config.js';
 import { type PodSecurityConfig, readPodSecurityConfig } from './plugins/pod-security/config.js';
@@ -23,7 +24,7 @@ export interface AdmissionConfig {
  */
 export function readAdmissionConfig(path: string | undefined): AdmissionConfig {
   if (!path) return {};
-  const document = readConfigDocument(path, 'AdmissionConfiguration', [
+  const document = readConfigMapping(path).ofKind('AdmissionConfiguration', [
     'apiserver.config.k8s.io/v1',
     'apiserver.k8s.io/v1alpha1',
   ]);

@@ -1,5 +1,6 @@
 import { dns1123SubdomainProblems } from '@flotilla/api';
-import { type ConfigNode, readConfigDocument } from '../config-document.js';
+import type { ConfigNode } from '@flotilla/config';
+import { readConfigMapping } from '../config-files.js';
 import { type AuditPolicy, type AuditRule, type Level, levels, type Stage, stages } from './policy.js';
 
 /**
@@ -8,7 +9,7 @@ import { type AuditPolicy, type AuditRule, type Level, levels, type Stage, stage
  * @throws ConfigError with Kubernetes' message
  */
 export function readAuditPolicy(path: string, warn: (message: string) => void): AuditPolicy {
-  const document = readConfigDocument(path, 'Policy', ['audit.k8s.io/v1']);
+  const document = readConfigMapping(path).ofKind('Policy', ['audit.k8s.io/v1']);
   document.has('metadata'); // accepts any ObjectMeta, which has no effect
   const policy = {
     rules: document.nodes('rules').map(ruleOf),

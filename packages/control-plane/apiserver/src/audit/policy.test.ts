@@ -71,7 +71,7 @@ const refused: readonly (readonly [string, RegExp])[] = [
     `${head}rules: [{ level: Full }]`,
     /rules\[0\]\.level: Unsupported value: "Full": supported values: "None", "Metadata", "Request", "RequestResponse"/,
   ],
-  [`${head}rules: [{ level: None, verb: get }]`, /rules\[0\]\.verb: unknown field/],
+  [`${head}rules: [{ level: None, verb: get }]`, /unknown field "rules\[0\]\.verb"/],
   [`${head}rules: [{ level: None, nonResourceURLs: [/x], namespaces: [a] }]`, /cannot apply to both/],
   [`${head}rules: [{ level: None, nonResourceURLs: [x] }]`, /must begin with a '\/' character/],
   [

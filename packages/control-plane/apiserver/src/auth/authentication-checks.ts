@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { ConfigError } from '@flotilla/process';
 import { certificateBlocks } from '../certificate-blocks.js';
-import { readConfigText, rejectDuplicates } from '../config-document.js';
+import { readConfigText, rejectDuplicates } from '../config-files.js';
 import type { OidcOptions } from './authenticators/oidc/index.js';
 import type { AuthenticationFlags } from './flags.js';
 

@@ -1,5 +1,6 @@
+import type { ConfigNode } from '@flotilla/config';
 import { ConfigError } from '@flotilla/process';
-import { type ConfigNode, readConfigDocument } from '../config-document.js';
+import { readConfigMapping } from '../config-files.js';
 import type { AnonymousAccess } from './authenticators/anonymous/index.js';
 import type { OidcOptions } from './authenticators/oidc/index.js';
 import { readClaimMapping } from './claim-mapping-config.js';
@@ -18,7 +19,7 @@ const versions = ['apiserver.config.k8s.io/v1', 'apiserver.config.k8s.io/v1beta1
  * @throws ConfigError
  */
 export function readAuthenticationConfig(path: string): AuthenticationConfig {
-  const document = readConfigDocument(path, 'AuthenticationConfiguration', versions);
+  const document = readConfigMapping(path).ofKind('AuthenticationConfiguration', versions);
   const jwt = document.nodes('jwt').map((node) => issuerOf(node));
   const anonymous = document.node('anonymous');
   const config = { jwt, anonymous: anonymous === undefined ? undefined : anonymousOf(anonymous) };

@@ -2,7 +2,7 @@ import { type Definition, kinds } from '@flotilla/api';
 import { type Clock, defined, type Logger } from '@flotilla/base';
 import { ConfigError, type Metrics, type ReloadingFile, reloadingCaBundle } from '@flotilla/process';
 import { Counter } from 'prom-client';
-import { readConfigLines } from '../config-document.js';
+import { readConfigLines } from '../config-files.js';
 import { reviewTimeoutMs } from '../limits.js';
 import type { Registry } from '../requests/registry.js';
 import type { Egress } from '../webhooks/egress.js';

@@ -1,9 +1,10 @@
 import { dirname, resolve } from 'node:path';
 import { dns1123SubdomainProblems } from '@flotilla/api';
 import { errorMessage, type Logger } from '@flotilla/base';
+import type { ConfigNode } from '@flotilla/config';
 import { ConfigError, durationFlag, listFlag, parseDuration } from '@flotilla/process';
 import type { Command } from 'commander';
-import { type ConfigNode, readConfigDocument, rejectDuplicates } from '../config-document.js';
+import { readConfigMapping, rejectDuplicates } from '../config-files.js';
 import { reviewTimeoutMs } from '../limits.js';
 import { readRemoteServer } from '../webhooks/kubeconfig.js';
 import type { AuthorizationMode } from './authorization.js';
@@ -102,7 +103,7 @@ function builtInMode(name: string, where: string): AuthorizationMode {
 
 function readAuthorizationConfig(path: string, log?: Pick<Logger, 'warn'>): readonly AuthorizationMode[] {
   const versions = ['v1', 'v1beta1', 'v1alpha1'].map((version) => `apiserver.config.k8s.io/${version}`);
-  const config = readConfigDocument(path, 'AuthorizationConfiguration', versions);
+  const config = readConfigMapping(path).ofKind('AuthorizationConfiguration', versions);
 
   const authorizers = config.nodes('authorizers');
   const modes = authorizers.map((authorizer) => {

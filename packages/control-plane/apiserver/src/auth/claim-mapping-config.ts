@@ -1,7 +1,8 @@
 import { validateDomainPrefixedPath } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { celTypes, type Program } from '@flotilla/cel';
-import { type ConfigNode, rejectDuplicates } from '../config-document.js';
+import type { ConfigNode } from '@flotilla/config';
+import { rejectDuplicates } from '../config-files.js';
 import type { ClaimMapping, ClaimSource } from './authenticators/oidc/claims.js';
 import { compileWithVariable, type ValidationRule, type Variable } from './authenticators/oidc/expressions.js';
 

@@ -1,6 +1,6 @@
 import type { Logger } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
-import { readConfigText } from '../config-document.js';
+import { readConfigText } from '../config-files.js';
 import type { OidcOptions } from './authenticators/oidc/index.js';
 import type { AuthenticationFlags } from './flags.js';
 

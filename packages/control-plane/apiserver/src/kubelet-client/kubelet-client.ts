@@ -1,5 +1,6 @@
 import type { Logger } from '@flotilla/base';
-import { type ReloadingTls, readConfigBytes, reloadingTls } from '@flotilla/process';
+import { type ReloadingTls, reloadingTls } from '@flotilla/process';
+import { readConfigBytes } from '@flotilla/system';
 import { BackendClient } from '../forwarding/backend-client.js';
 import { kubeletClientsMax } from '../limits.js';
 import { verifyKubelet } from './verify-kubelet.js';

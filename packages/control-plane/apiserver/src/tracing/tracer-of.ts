@@ -15,5 +15,5 @@ export async function tracerOf(
   const { openTracer, readTracingFile } = await import('@flotilla/tracing');
   const { advertiseAddress, bindAddress, securePort } = flags;
   const resource = { 'service.name': 'apiserver', 'service.instance.id': `${advertiseAddress ?? bindAddress}:${securePort}` };
-  return openTracer(await readTracingFile(flags.tracingConfigFile), resource, context);
+  return openTracer(readTracingFile(flags.tracingConfigFile), resource, context);
 }

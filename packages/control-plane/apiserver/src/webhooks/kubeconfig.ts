@@ -1,9 +1,10 @@
 import { dirname, resolve } from 'node:path';
 import { createSecureContext } from 'node:tls';
 import { errorMessage, type Logger } from '@flotilla/base';
+import type { ConfigNode } from '@flotilla/config';
 import { type ExecConfig, parseExecConfig, parseProxyUrl } from '@flotilla/http/dial';
 import { ConfigError } from '@flotilla/process';
-import { type ConfigNode, readConfigMapping, readConfigText } from '../config-document.js';
+import { readConfigMapping, readConfigText } from '../config-files.js';
 
 /** The server URL and credentials from a kubeconfig. */
 export interface RemoteServer {
@@ -32,7 +33,7 @@ export interface RemoteServer {
  */
 export function readRemoteServer(path: string, log?: Pick<Logger, 'warn'>): RemoteServer {
   // A kubeconfig may omit its apiVersion and kind.
-  const config = readConfigMapping(path, 'a kubeconfig');
+  const config = readConfigMapping(path);
   const current = config.text('current-context') ?? '';
   const context = findNamedEntry(config, 'contexts', current)?.node('context');
   // As in client-go, a kubeconfig without a current context uses its unnamed cluster and user.

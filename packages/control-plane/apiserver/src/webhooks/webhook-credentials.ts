@@ -1,7 +1,8 @@
 import { dirname } from 'node:path';
 import { createSecureContext } from 'node:tls';
 import { type Clock, errorMessage, type Logger } from '@flotilla/base';
-import { type ConfigNode, readConfigMapping } from '../config-document.js';
+import type { ConfigNode } from '@flotilla/config';
+import { readConfigMapping } from '../config-files.js';
 import { webhookKubeconfigAgeMsMax } from '../limits.js';
 import { authorizationOf, findNamedEntry, pemOf } from './kubeconfig.js';
 
@@ -40,7 +41,7 @@ export class WebhookCredentials {
 }
 
 function readUsers(path: string): ReadonlyMap<string, Credential> {
-  const config = readConfigMapping(path, 'a kubeconfig');
+  const config = readConfigMapping(path);
   const users = new Map(
     config.nodes('users').map((node) => [node.requiredText('name'), credentialOf(node.node('user'), dirname(path))]),
   );

@@ -82,11 +82,11 @@ test('RequestedToCapacityRatio interpolates between the points of its shape', as
 });
 
 for (const [text, problem] of [
-  ['kind: Pod', /want a KubeSchedulerConfiguration of kubescheduler\.config\.k8s\.io\/v1, not Pod of nothing/],
+  ['kind: Pod', /no kind "Pod" .*: want KubeSchedulerConfiguration of kubescheduler\.config\.k8s\.io\/v1/],
   [`${head}extenders: {}`, /extenders: want a list/],
-  [`${head}extenders: [{urlPrefix: gpu}]`, /extenders\[0\]: urlPrefix: want an http or https URL/],
-  [`${head}extenders: [{filterverb: f}]`, /unknown field "filterverb"/],
-  [`${head}extenders: [{ignorable: "no"}]`, /ignorable: want a boolean/],
+  [`${head}extenders: [{urlPrefix: gpu}]`, /extenders\[0\]\.urlPrefix: want an http or https URL/],
+  [`${head}extenders: [{filterverb: f}]`, /unknown field "extenders\[0\]\.filterverb"/],
+  [`${head}extenders: [{ignorable: "no"}]`, /ignorable: want true or false/],
   [`${head}extenders: [{urlPrefix: "http://a.test", prioritizeVerb: p}]`, /needs a positive weight/],
   [`${head}extenders: [{urlPrefix: "https://a.test", enableHTTPS: true}]`, /enableHTTPS needs tlsConfig.caFile/],
   [`${head}extenders: [{urlPrefix: "http://a.test", managedResources: [{name: cpu}]}]`, /not an extended resource/],

@@ -1,6 +1,3 @@
-import { errorMessage } from '@flotilla/base';
-import { ConfigError } from '@flotilla/process';
-import { readLimited } from '@flotilla/system';
 import { defaultTiming, type QueueTiming } from '../limits.js';
 import { type ExtenderConfig, readExtenders } from './extenders.js';
 import { rangeProblems } from './ranges.js';
@@ -35,11 +32,8 @@ interface GivenProfile {
 }
 
 interface GivenConfig {
-  readonly apiVersion?: string;
-  readonly kind?: string;
   readonly profiles?: readonly GivenProfile[];
   readonly percentageOfNodesToScore?: number | null;
-  readonly extenders?: unknown;
   readonly podInitialBackoffSeconds?: number | null;
   readonly podMaxBackoffSeconds?: number | null;
 }
@@ -60,23 +54,13 @@ export const defaultConfig: SchedulerConfig = {
  */
 export async function readSchedulerConfig(file: string | undefined): Promise<SchedulerConfig> {
   if (file === undefined) return defaultConfig;
-  const { parseConfig } = await import('@flotilla/yaml'); // loaded lazily: most schedulers have no config file
-  const fail = (problem: string) => new ConfigError(`--config ${file}: ${problem}`);
+  const { readConfigFile } = await import('@flotilla/config'); // loaded lazily: most schedulers have no config file
+  const document = readConfigFile(file, { label: '--config', mayBeEmpty: true });
+  if (!document.has('kind')) return defaultConfig;
+  const extenders = readExtenders(document.ofKind(configKind, [apiVersion]));
 
-  let given: GivenConfig | null;
-  let extenders: readonly ExtenderConfig[];
-  try {
-    // The cast is not verified here; the fields are validated where they are used.
-    given = parseConfig(readLimited(file)) as GivenConfig | null;
-    extenders = readExtenders(given?.extenders ?? []);
-  } catch (error) {
-    throw fail(errorMessage(error));
-  }
-  if (given?.kind === undefined) return defaultConfig;
-  if (given.apiVersion !== apiVersion || given.kind !== configKind) {
-    throw fail(`want a ${configKind} of ${apiVersion}, not ${given.kind} of ${given.apiVersion ?? 'nothing'}`);
-  }
-
+  // The other fields are validated where they are used.
+  const given: GivenConfig = document.value;
   const listed: readonly GivenProfile[] = given.profiles?.length ? withoutNulls(given.profiles) : [{}];
   const sharedPercentage = given.percentageOfNodesToScore ?? 0;
   const profiles = listed.map((profile): ProfileConfig => {
@@ -91,12 +75,12 @@ export async function readSchedulerConfig(file: string | undefined): Promise<Sch
   });
   const names = profiles.map(({ schedulerName }) => schedulerName);
   const twice = names.find((name, i) => names.indexOf(name) !== i);
-  if (twice !== undefined) throw fail(`two profiles have the schedulerName ${JSON.stringify(twice)}`);
+  if (twice !== undefined) throw document.problem(`two profiles have the schedulerName ${JSON.stringify(twice)}`);
 
   const timing = timingOf(given);
   const problems = [...rangeProblems(given)];
   if (timing.maxBackoffMs < timing.initialBackoffMs) problems.push('podMaxBackoffSeconds is less than podInitialBackoffSeconds');
-  if (problems.length > 0) throw fail(problems.join('; '));
+  if (problems.length > 0) throw document.problem(problems.join('; '));
   return { profiles, extenders, timing };
 }
 

@@ -20,10 +20,10 @@ test('readCloudConfig validates `instances` strictly, and does not treat an empt
     ],
   );
   for (const [text, message] of [
-    ['', /the file must be a mapping/],
-    ['instances:', /instances must be a mapping/],
+    ['', /\/c: want a mapping/],
+    ['instances:', /instances: Required value/],
     ['instance: {}', /unknown field "instance"/],
-    ['instances: { a: { zoen: x } }', /unknown field "zoen" in instances.a/],
+    ['instances: { a: { zoen: x } }', /unknown field "instances.a.zoen"; want internalIP, /],
     ['instances: { a: { internalIP: x } }', /"x" is not an IPv4 address/],
     ['instances: { a: { state: off } }', /want running or shutdown/],
   ] as const)

@@ -1,4 +1,4 @@
-import { ConfigError } from '@flotilla/base';
+import type { ConfigNode } from '@flotilla/config';
 import type { IgnoredSetting } from './flag-table.js';
 
 /**
@@ -42,43 +42,33 @@ export const leaderElectionFields: ConfigFields = {
 
 /**
  * Translates the fields of a Kubernetes configuration file into flag values.
- * @throws ConfigError for an unsupported apiVersion or an unknown field
+ * @throws ConfigError for an unknown field
  */
 export function flagsOfConfig(
-  { apiVersion, kind, ...document }: Readonly<Record<string, unknown>>,
-  config: ComponentConfig,
+  document: ConfigNode,
+  fields: ConfigFields,
 ): { readonly flags: readonly FlagOfField[]; readonly ignored: readonly IgnoredSetting[] } {
-  if (apiVersion !== config.apiVersion)
-    throw new ConfigError(`want a ${kind} of ${config.apiVersion}, not of ${apiVersion ?? 'an unspecified apiVersion'}`);
   const flags: FlagOfField[] = [];
   const ignored: IgnoredSetting[] = [];
-  const visit = (mapping: object, prefix: string): void => {
-    for (const [key, value] of Object.entries(mapping)) {
-      const path = prefix + key;
-      const field = Object.hasOwn(config.fields, path) ? config.fields[path] : undefined;
+  const visit = (node: ConfigNode): void => {
+    for (const name of node.names()) {
+      const path = node.pathOf(name);
+      const field = Object.hasOwn(fields, path) ? fields[path] : undefined;
       if (field === undefined) {
-        if (!Object.keys(config.fields).some((known) => known.startsWith(`${path}.`)))
-          throw new ConfigError(`unknown field "${path}"`);
-        if (value !== null && (typeof value !== 'object' || Array.isArray(value)))
-          throw new ConfigError(`${path}: want a mapping`);
-        visit(value ?? {}, `${path}.`);
-      } else if (typeof field === 'string') {
+        if (Object.keys(fields).some((known) => known.startsWith(`${path}.`))) visit(node.section(name));
+        continue;
+      }
+
+      const value = node.raw(name);
+      if (typeof field === 'string') {
         const holdsFalse = value === false || Object.values(value ?? {}).includes(false);
-        if (holdsFalse || !isZero(value)) flags.push({ flag: field, path, value: flagText(value) });
-      } else if ('ignored' in field && !isZero(value)) ignored.push({ setting: path, reason: field.ignored });
+        if (holdsFalse || !node.isZero(name)) flags.push({ flag: field, path, value: flagText(value) });
+      } else if ('ignored' in field && !node.isZero(name)) ignored.push({ setting: path, reason: field.ignored });
     }
   };
-  visit(document, '');
+  visit(document);
+  document.end();
   return { flags, ignored };
-}
-
-/**
- * Whether a value is a Go zero value. Configuration files written by Go programs list every field, and use
- * zero values to mean the default.
- */
-function isZero(value: unknown): boolean {
-  if (typeof value === 'object' && value !== null) return Object.values(value).every(isZero);
-  return value === null || value === false || value === 0 || value === '' || value === '0' || value === '0s';
 }
 
 function flagText(value: unknown): string {

@@ -1,7 +1,6 @@
 import { type FSWatcher, watch } from 'node:fs';
 import { dirname } from 'node:path';
-import { ConfigError, type Logger } from '@flotilla/base';
-import { FileTooLargeError, readLimited } from '@flotilla/system';
+import type { Logger } from '@flotilla/base';
 
 /** The debounce delay, because a certificate rotation writes several files. */
 const settleMs = 200;
@@ -44,15 +43,4 @@ export function watchFiles(paths: readonly string[], changed: () => void, log: L
       for (const watcher of watchers) watcher.close();
     },
   };
-}
-
-/** @throws ConfigError */
-export function readConfigBytes(path: string): Buffer {
-  try {
-    return readLimited(path);
-  } catch (error) {
-    if (error instanceof FileTooLargeError) throw error;
-    const reason = error instanceof Error ? error.message.replace(/^\w+: (.*), open .*$/, '$1') : String(error);
-    throw new ConfigError(`open ${path}: ${reason}`);
-  }
 }

@@ -1,7 +1,8 @@
 import { X509Certificate } from 'node:crypto';
 import type { Logger } from '@flotilla/base';
+import { readConfigBytes } from '@flotilla/system';
 import { type Reloading, reloading } from '../reloading/reloading.js';
-import { filePollIntervalMs, readConfigBytes } from '../reloading/watch-files.js';
+import { filePollIntervalMs } from '../reloading/watch-files.js';
 
 const certificateBlock = /-----BEGIN [A-Z0-9 ]*CERTIFICATE-----[^-]+-----END [A-Z0-9 ]*CERTIFICATE-----/g;
 

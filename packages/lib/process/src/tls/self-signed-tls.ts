@@ -1,7 +1,8 @@
 import { hostname } from 'node:os';
 import type { Logger } from '@flotilla/base';
+import { readConfigBytes } from '@flotilla/system';
 import { reloading } from '../reloading/reloading.js';
-import { filePollIntervalMs, readConfigBytes } from '../reloading/watch-files.js';
+import { filePollIntervalMs } from '../reloading/watch-files.js';
 import type { ReloadingTls } from './tls.js';
 
 /** The validity is long because the self-signed certificate is never renewed. */

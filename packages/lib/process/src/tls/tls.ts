@@ -1,6 +1,7 @@
 import type { Logger } from '@flotilla/base';
+import { readConfigBytes } from '@flotilla/system';
 import { type Reloading, reloading } from '../reloading/reloading.js';
-import { filePollIntervalMs, readConfigBytes } from '../reloading/watch-files.js';
+import { filePollIntervalMs } from '../reloading/watch-files.js';
 import { checkCaBundle } from './ca-bundle.js';
 
 export interface TlsPaths {

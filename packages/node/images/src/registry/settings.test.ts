@@ -16,25 +16,25 @@ function write(text: string) {
   return path;
 }
 
-test('reads registry settings from YAML or JSON', async () => {
+test('reads registry settings from YAML or JSON', () => {
   const expected = { 'docker.io': { mirrors: ['http://localhost:5000'] } };
-  assert.deepEqual(await readRegistryHosts(write('{"docker.io": {"mirrors": ["http://localhost:5000"]}}')), expected);
-  assert.deepEqual(await readRegistryHosts(write('docker.io:\n  mirrors:\n    - http://localhost:5000\n')), expected);
-  assert.deepEqual(await readRegistryHosts(write('')), {});
+  assert.deepEqual(readRegistryHosts(write('{"docker.io": {"mirrors": ["http://localhost:5000"]}}')), expected);
+  assert.deepEqual(readRegistryHosts(write('docker.io:\n  mirrors:\n    - http://localhost:5000\n')), expected);
+  assert.deepEqual(readRegistryHosts(write('')), {});
 });
 
 const wrong = {
-  '- a': 'must have one entry for each registry',
-  'a.io: http://b': '"a.io" must be a mapping with the fields mirrors, insecure or ca',
-  'a.io: { mirrors: [b.io] }': '"a.io": "mirrors" must be a list of URLs that begin with http:// or https://',
-  'a.io: { insecure: maybe }': '"a.io": "insecure" must be true or false',
-  'a.io: { mirror: [] }': '"a.io": "mirror" is an unknown field; use mirrors, insecure or ca',
+  '- a': 'want a mapping',
+  'a.io: http://b': 'a.io: want a mapping',
+  'a.io: { mirrors: [b.io] }': 'a.io.mirrors: want URLs that begin with http:// or https://',
+  'a.io: { insecure: maybe }': 'a.io.insecure: want true or false',
+  'a.io: { mirror: [] }': 'unknown field "a.io.mirror"; want mirrors, insecure, ca',
 };
 
 for (const [text, problem] of Object.entries(wrong)) {
-  test(`rejects the registry settings "${text}": ${problem}`, async () => {
+  test(`rejects the registry settings "${text}": ${problem}`, () => {
     const path = write(text);
-    await assert.rejects(readRegistryHosts(path), new ConfigError(`registries: ${path}: ${problem}`));
+    assert.throws(() => readRegistryHosts(path), new ConfigError(`--registries ${path}: ${problem}`));
   });
 }
 

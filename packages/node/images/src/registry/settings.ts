@@ -1,6 +1,4 @@
-import { ConfigError, errorMessage } from '@flotilla/base';
-import { readLimitedAsync } from '@flotilla/system';
-import { parseConfig } from '@flotilla/yaml';
+import { type ConfigNode, readConfigFile } from '@flotilla/config';
 import type { Credentials } from '../credentials/credentials.js';
 
 /** How one registry is reached. */
@@ -29,43 +27,18 @@ export interface RegistrySettings {
  * Reads a file of `RegistryHostSettings` by host, in YAML or JSON: `{"docker.io": {"mirrors": ["http://localhost:5000"]}}`.
  * @throws ConfigError naming the file and what is wrong in it
  */
-export async function readRegistryHosts(path: string): Promise<Readonly<Record<string, RegistryHostSettings>>> {
-  let value: unknown;
-  try {
-    value = parseConfig(await readLimitedAsync(path));
-  } catch (error) {
-    throw new ConfigError(`registries: ${path}: ${errorMessage(error)}`);
-  }
-  const problem = findProblem(value);
-  if (problem !== undefined) throw new ConfigError(`registries: ${path}: ${problem}`);
-  // The cast is safe, because the settings were validated above.
-  return (value ?? {}) as Readonly<Record<string, RegistryHostSettings>>;
+export function readRegistryHosts(path: string): Readonly<Record<string, RegistryHostSettings>> {
+  const file = readConfigFile(path, { label: '--registries', mayBeEmpty: true });
+  return Object.fromEntries(file.names().map((host) => [host, readHost(file.node(host) ?? file.missing(host))]));
 }
 
-function findProblem(value: unknown): string | undefined {
-  if (value === null || value === undefined) return undefined;
-  if (!isRecord(value)) return 'must have one entry for each registry';
-  for (const [host, settings] of Object.entries(value)) {
-    if (!isRecord(settings)) return `"${host}" must be a mapping with the fields mirrors, insecure or ca`;
-    for (const [name, member] of Object.entries(settings)) {
-      const isGood =
-        (name === 'mirrors' &&
-          Array.isArray(member) &&
-          member.every((url) => typeof url === 'string' && /^https?:\/\/[^/]/.test(url))) ||
-        (name === 'insecure' && typeof member === 'boolean') ||
-        (name === 'ca' && typeof member === 'string');
-      if (!isGood) return `"${host}": "${name}" ${expectations[name] ?? 'is an unknown field; use mirrors, insecure or ca'}`;
-    }
-  }
-  return undefined;
-}
+function readHost(host: ConfigNode): RegistryHostSettings {
+  host.only(['mirrors', 'insecure', 'ca']);
+  const mirrors = host.texts('mirrors');
+  if (!mirrors.every((url) => /^https?:\/\/[^/]/.test(url)))
+    throw host.problem('mirrors: want URLs that begin with http:// or https://');
 
-const expectations: Readonly<Record<string, string>> = {
-  mirrors: 'must be a list of URLs that begin with http:// or https://',
-  insecure: 'must be true or false',
-  ca: 'must be the path of a file',
-};
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+  const insecure = host.flag('insecure');
+  const ca = host.text('ca');
+  return { mirrors, ...(insecure !== undefined && { insecure }), ...(ca !== undefined && { ca }) };
 }

@@ -68,12 +68,9 @@ test('reports ignored fields, and rejects unknown fields and invalid values', ()
   });
   assert.deepEqual(ineffective, ['authentication.anonymous.enabled', 'cpuManagerPolicy']);
   for (const [given, message] of [
-    [
-      { maxpods: 5, authentication: { x509: { ca: 1 } } },
-      'strict decoding error: unknown field "maxpods", unknown field "authentication.x509.ca"',
-    ],
-    [{ maxPods: 'many' }, 'maxPods: "many" is not an integer'],
-    [{ imageGCHighThresholdPercent: 101 }, 'imageGCHighThresholdPercent: 101 must be between 0 and 100, inclusive'],
+    [{ maxpods: 5, authentication: { x509: { ca: 1 } } }, 'unknown field "maxpods", unknown field "authentication.x509.ca"'],
+    [{ maxPods: 'many' }, 'maxPods: want an integer'],
+    [{ imageGCHighThresholdPercent: 101 }, 'imageGCHighThresholdPercent: want an integer from 0 to 100, not 101'],
     [{ syncFrequency: '5' }, 'syncFrequency: time: missing unit in duration "5"'],
     [{ evictionHard: ['memory.available'] }, 'evictionHard: want a mapping'],
     [{ authentication: 'x509' }, 'authentication: want a mapping'],
@@ -128,7 +125,7 @@ test('--config-dir merges .conf files in the order of their names', async (t) =>
   assert.deepEqual(await merge(dir), { maxPods: 2, clusterDNS: ['10.0.0.2'], kubeReserved: { cpu: '1', memory: '1Gi' } });
   assert.deepEqual(skipped, [join(dir, '30.yaml')]);
   await writeFile(join(dir, '40.conf'), 'maxPods: 4');
-  await assert.rejects(merge(dir), /--config-dir: .*40.conf: want a KubeletConfiguration/);
+  await assert.rejects(merge(dir), /--config-dir .*40.conf: no kind "" .*want KubeletConfiguration/);
   await assert.rejects(merge(join(dir, 'missing')), /--config-dir: .*ENOENT/);
 });
 

@@ -1,4 +1,5 @@
 import { isRecord, parseGoDuration, quantityValue, type Taint } from '@flotilla/api';
+import { ConfigNode } from '@flotilla/config/config-node';
 
 /** A configuration field that the kubelet implements. */
 export class Field<T> {
@@ -6,13 +7,17 @@ export class Field<T> {
   readonly byDefault: unknown;
   /** Whether a value selects the default, as Go's zero values in generated files do. */
   readonly isUnset: (value: unknown) => boolean;
-  /** @throws Error that explains why the value is invalid */
-  readonly read: (value: unknown) => T;
+  /** @throws ConfigError that explains why the value is invalid */
+  readonly read: (node: ConfigNode, name: string) => T;
 
-  constructor(byDefault: unknown, read: (value: unknown) => T, isUnset: (value: unknown) => boolean = () => false) {
+  constructor(byDefault: unknown, read: Field<T>['read'], isUnset: (value: unknown) => boolean = () => false) {
     this.byDefault = byDefault;
     this.read = read;
     this.isUnset = isUnset;
+  }
+
+  readDefault(): T {
+    return this.read(new ConfigNode({ value: this.byDefault }), 'value');
   }
 }
 
@@ -30,30 +35,27 @@ export function noEffect(always?: unknown): NoEffect {
   return new NoEffect(always);
 }
 
+const isEmpty = (value: unknown) => value === '';
+
 export function text(byDefault: string): Field<string> {
-  return new Field(byDefault, readText, (value) => value === '');
+  return new Field(byDefault, (node, name) => node.text(name) ?? byDefault, isEmpty);
 }
 
 /** A string field where the empty string is a value, rather than unset. */
 export function plainText(byDefault: string): Field<string> {
-  return new Field(byDefault, readText);
+  return new Field(byDefault, text(byDefault).read);
 }
 
 /** One of several strings. The first is the default. */
 export function oneOf<const T extends string>(...values: readonly T[]): Field<T> {
-  const read = (value: unknown) => {
-    const found = values.find((one) => one === value);
-    if (found === undefined) throw new RangeError(`${JSON.stringify(value)} is not one of ${values.join(', ')}`);
-    return found;
-  };
-  return new Field(values[0], read, (value) => value === '');
+  return new Field(values[0], (node, name) => node.oneOf(name, values), isEmpty);
 }
 
 /** A duration field, parsed to milliseconds. */
 export function duration(byDefault: string): Field<number> {
-  const read = (value: unknown) => {
-    const ms = parseGoDuration(readText(value));
-    if (ms < 0) throw new RangeError('must not be negative');
+  const read = (node: ConfigNode, name: string) => {
+    const ms = node.parsed(name, parseGoDuration);
+    if (ms < 0) throw node.problem(`${name}: must not be negative`);
     return ms;
   };
   return new Field(byDefault, read, (value) => value === '' || (typeof value === 'string' && /^0([a-zµ]+)?$/.test(value)));
@@ -61,64 +63,45 @@ export function duration(byDefault: string): Field<number> {
 
 export function integer(byDefault: number, bounds: { readonly min: number; readonly max?: number; readonly zero?: 'unset' }) {
   const { min, max = 2 ** 31 - 1, zero } = bounds;
-  const read = (value: unknown) => {
-    if (!Number.isInteger(value)) throw new RangeError(`${JSON.stringify(value)} is not an integer`);
-    const number = value as number; // The cast is safe, because the value was validated above.
-    if (number < min || number > max) throw new RangeError(`${number} must be between ${min} and ${max}, inclusive`);
-    return number;
-  };
-  return new Field(byDefault, read, (value) => value === 0 && zero === 'unset');
+  const isUnset = (value: unknown) => value === 0 && zero === 'unset';
+  return new Field(byDefault, (node, name) => node.integer(name, min, max) ?? byDefault, isUnset);
 }
 
 export function boolean(byDefault: boolean): Field<boolean> {
-  return new Field(byDefault, (value) => {
-    if (typeof value !== 'boolean') throw new TypeError('want true or false');
-    return value;
-  });
+  return new Field(byDefault, (node, name) => node.flag(name) ?? byDefault);
 }
 
 /** A quantity field, parsed to bytes. */
 export function bytes(byDefault: string): Field<number> {
-  return new Field(
-    byDefault,
-    (value) => quantityValue(readText(value)),
-    (value) => value === '',
-  );
+  return new Field(byDefault, (node, name) => node.parsed(name, quantityValue), isEmpty);
 }
 
 export function texts(byDefault: readonly string[] = []): Field<readonly string[]> {
-  return new Field(byDefault, (value) => {
-    if (!Array.isArray(value)) throw new TypeError('want a list');
-    return value.map(readText);
-  });
+  return new Field(byDefault, (node, name) => node.texts(name));
 }
 
 export function textMap(byDefault: Readonly<Record<string, string>> = {}): Field<Readonly<Record<string, string>>> {
-  return new Field(byDefault, (value) => {
-    if (!isRecord(value)) throw new TypeError('want a mapping');
-    return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, readText(one)]));
+  return new Field(byDefault, (node, name) => {
+    const map = node.section(name);
+    return Object.fromEntries(map.names().map((key) => [key, map.text(key) ?? map.missing(key)]));
   });
 }
 
 /** A mapping that is validated by the code that uses it. Undefined if unset. */
 export function rawMapping(): Field<Readonly<Record<string, unknown>> | undefined> {
-  return new Field<Readonly<Record<string, unknown>> | undefined>(undefined, (value) => {
-    if (value !== undefined && !isRecord(value)) throw new TypeError('want a mapping');
-    return value;
-  });
+  return new Field(undefined, (node, name) => node.node(name)?.allowUnknown().value);
 }
 
 export function taints(): Field<readonly Taint[]> {
-  return new Field([], (value) => {
-    if (!Array.isArray(value)) throw new TypeError('want a list');
-    return value.map((taint: unknown) => {
-      const { key, value: of = '', effect } = isRecord(taint) ? taint : {};
-      if (typeof key !== 'string' || typeof of !== 'string' || typeof effect !== 'string')
-        throw new TypeError('each taint needs a key and an effect');
+  return new Field([], (node, name) =>
+    node.nodes(name).map((taint) => {
+      const key = taint.allowUnknown().text('key') ?? taint.missing('key');
+      const value = taint.text('value');
       // The cast is safe, because the API server validates the effect.
-      return { key, effect: effect as Taint['effect'], ...(of !== '' && { value: of }) };
-    });
-  });
+      const effect = (taint.text('effect') ?? taint.missing('effect')) as Taint['effect'];
+      return { key, effect, ...(value && { value }) };
+    }),
+  );
 }
 
 export interface PriorityGrace {
@@ -127,19 +110,14 @@ export interface PriorityGrace {
 }
 
 export function graceByPriority(): Field<readonly PriorityGrace[]> {
-  return new Field([], (value) => {
-    if (!Array.isArray(value)) throw new TypeError('want a list');
-    return value.map((entry: unknown) => {
-      const { priority = 0, shutdownGracePeriodSeconds = 0 } = isRecord(entry) ? entry : {};
-      if (!Number.isInteger(priority) || !Number.isInteger(shutdownGracePeriodSeconds))
-        throw new TypeError('want a priority and shutdownGracePeriodSeconds');
-      // The cast is safe, because both fields were validated above.
-      return { priority, shutdownGracePeriodSeconds } as PriorityGrace;
-    });
-  });
-}
-
-function readText(value: unknown): string {
-  if (typeof value !== 'string') throw new TypeError(`${JSON.stringify(value)} is not a string`);
-  return value;
+  return new Field([], (node, name) =>
+    node.list(name).map((item, i) => {
+      // An item that is not a mapping counts as an empty one.
+      const entry = new ConfigNode(isRecord(item) ? item : {}, {}, `${name}[${i}]`);
+      return {
+        priority: entry.integer('priority') ?? 0,
+        shutdownGracePeriodSeconds: entry.integer('shutdownGracePeriodSeconds') ?? 0,
+      };
+    }),
+  );
 }

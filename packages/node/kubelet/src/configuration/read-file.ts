@@ -1,8 +1,8 @@
-import { readdirSync } from 'node:fs';
+import { type Dirent, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { isRecord, jsonMergePatch } from '@flotilla/api';
+import { jsonMergePatch } from '@flotilla/api';
 import { ConfigError, compareText, errorMessage } from '@flotilla/base';
-import { readLimited } from '@flotilla/system';
+import type { ConfigNode } from '@flotilla/config';
 import { configApiVersion, configKind } from './kubelet-configuration.js';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -13,11 +13,9 @@ type Fields = Readonly<Record<string, unknown>>;
  * @throws ConfigError
  */
 export async function readConfigurationFile(file: string): Promise<Fields> {
-  const { parseConfig } = await import('@flotilla/yaml'); // Imported lazily: most kubelets have no configuration file.
-  // Errors need no handling here, because the flag parser has already read this file successfully.
-  const document: unknown = parseConfig(readLimited(file));
-  if (!isRecord(document) || document['kind'] === undefined) return {};
-  return fieldsOf(document, `--config ${file}`);
+  const { readConfigFile } = await import('@flotilla/config'); // Imported lazily: most kubelets have no configuration file.
+  const document = readConfigFile(file, { label: '--config', mayBeEmpty: true });
+  return document.has('kind') ? fieldsOf(document) : {};
 }
 
 /**
@@ -27,35 +25,32 @@ export async function readConfigurationFile(file: string): Promise<Fields> {
  * @throws ConfigError
  */
 export async function withDropIns(fields: Fields, dir: string, onSkipped: (file: string) => void): Promise<Fields> {
-  const { parseConfig } = await import('@flotilla/yaml');
-  const read = <T>(path: string, work: () => T): T => {
-    try {
-      return work();
-    } catch (error) {
-      throw new ConfigError(`--config-dir: ${path}: ${errorMessage(error)}`);
-    }
-  };
+  const { readConfigFile } = await import('@flotilla/config');
   let merged = fields;
-  for (const file of read(dir, () => filesBelow(dir))) {
+  for (const file of filesBelow(dir)) {
     if (!file.endsWith('.conf')) {
       onSkipped(file);
       continue;
     }
-    const document: unknown = read(file, () => parseConfig(readLimited(file)));
-    const patch = fieldsOf(isRecord(document) ? document : {}, `--config-dir: ${file}`);
+    const patch = fieldsOf(readConfigFile(file, { label: '--config-dir', mayBeEmpty: true }));
     merged = jsonMergePatch(merged, patch) as Fields; // The cast is safe, because merging two mappings yields a mapping.
   }
   return merged;
 }
 
 function filesBelow(dir: string): readonly string[] {
-  return readdirSync(dir, { withFileTypes: true })
+  let entries: Dirent[];
+  try {
+    entries = readdirSync(dir, { withFileTypes: true });
+  } catch (error) {
+    throw new ConfigError(`--config-dir: ${errorMessage(error)}`);
+  }
+  return entries
     .sort((a, b) => compareText(a.name, b.name))
     .flatMap((entry) => (entry.isDirectory() ? filesBelow(join(dir, entry.name)) : join(dir, entry.name)));
 }
 
-function fieldsOf({ kind, apiVersion, ...fields }: Fields, source: string): Fields {
-  if (kind === configKind && apiVersion === configApiVersion) return fields;
-  const what = `${String(kind ?? 'a file without a kind')} of ${String(apiVersion ?? 'nothing')}`;
-  throw new ConfigError(`${source}: want a ${configKind} of ${configApiVersion}, not ${what}`);
+function fieldsOf(document: ConfigNode): Fields {
+  const { kind, apiVersion, ...fields } = document.ofKind(configKind, [configApiVersion]).value;
+  return fields;
 }

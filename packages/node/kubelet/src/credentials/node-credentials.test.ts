@@ -47,7 +47,7 @@ test('a credential provider runs for matching images, once per cache period; a b
   );
 
   assert.deepEqual(await (await open({ args: ['not JSON'] }))('a.example.com/x'), []);
-  await assert.rejects(open({ tokenAttributes: {} }), /tokenAttributes: serviceAccountTokenAudience is required/);
+  await assert.rejects(open({ tokenAttributes: {} }), /providers\[0\]\.tokenAttributes\.serviceAccountTokenAudience: Required/);
   await assert.rejects(open({ name: 'absent' }), /no such file.*absent/);
 
   await t.test('a call that hangs delays no other image', async () => {

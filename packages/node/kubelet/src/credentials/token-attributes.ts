@@ -1,4 +1,6 @@
-import { isRecord, type ServiceAccount } from '@flotilla/api';
+import type { ServiceAccount } from '@flotilla/api';
+import { ConfigError } from '@flotilla/base';
+import type { ConfigNode } from '@flotilla/config';
 
 /** A credential provider's `tokenAttributes`: it exchanges a pod's service account token for registry credentials. */
 export interface TokenAttributes {
@@ -40,27 +42,16 @@ export async function pullIdentity(attributes?: TokenAttributes, account?: PullA
   };
 }
 
-export function readTokenAttributes(value: unknown, invalid: (why: string) => Error): TokenAttributes {
-  const {
-    serviceAccountTokenAudience: audience,
-    cacheType,
-    requireServiceAccount: requiresAccount,
-    requiredServiceAccountAnnotationKeys: requiredKeys = [],
-    optionalServiceAccountAnnotationKeys: optionalKeys = [],
-    ...others
-  } = isRecord(value) ? value : {};
-  const [other] = Object.keys(others);
-  if (other !== undefined) throw invalid(`unknown field "${other}"`);
-  if (typeof audience !== 'string' || audience === '') throw invalid('serviceAccountTokenAudience is required');
-  if (cacheType !== 'Token' && cacheType !== 'ServiceAccount') throw invalid('cacheType must be Token or ServiceAccount');
-  if (typeof requiresAccount !== 'boolean') throw invalid('requireServiceAccount must be true or false');
-  if (!isStrings(requiredKeys) || !isStrings(optionalKeys)) throw invalid('annotation keys must be lists of strings');
-  if (requiredKeys.length > 0 && !requiresAccount) throw invalid('required annotation keys need requireServiceAccount');
-  const keys = [...requiredKeys, ...optionalKeys];
-  if (new Set(keys).size < keys.length) throw invalid('an annotation key is listed twice');
-  return { audience, cacheType, requiresAccount, requiredKeys, optionalKeys };
-}
+export function readTokenAttributes(node: ConfigNode): TokenAttributes {
+  const audience = node.requiredText('serviceAccountTokenAudience');
+  const cacheType = node.oneOf('cacheType', ['Token', 'ServiceAccount']);
+  const requiresAccount = node.flag('requireServiceAccount') ?? node.missing('requireServiceAccount');
+  const requiredKeys = node.texts('requiredServiceAccountAnnotationKeys');
+  const optionalKeys = node.texts('optionalServiceAccountAnnotationKeys');
 
-export function isStrings(value: unknown): value is string[] {
-  return Array.isArray(value) && value.every((one) => typeof one === 'string');
+  if (requiredKeys.length > 0 && !requiresAccount)
+    throw node.problem('requireServiceAccount: required annotation keys need true');
+  const keys = [...requiredKeys, ...optionalKeys];
+  if (new Set(keys).size < keys.length) throw new ConfigError(`${node.where}: an annotation key is listed twice`);
+  return { audience, cacheType, requiresAccount, requiredKeys, optionalKeys };
 }

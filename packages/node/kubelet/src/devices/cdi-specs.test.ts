@@ -56,10 +56,10 @@ test('an invalid CDI spec is named in the error, and affects no other device', a
   const { high, read } = await setUp(t);
   for (const [edits, problem] of [
     ['env: [', /bad.yaml: /],
-    ['env: [NAME]', /env\[0\] must match/],
-    ['mounts: [{hostPath: /a}]', /containerPath is required/],
-    ['deviceNodes: [{path: /a, major: -1}]', /major must be a non-negative integer/],
-    ['intelRdt: {closID: a}', /intelRdt is not supported/],
+    ['env: [NAME]', /bad.yaml: devices\[0\].containerEdits.env: must match/],
+    ['mounts: [{hostPath: /a}]', /containerPath: Required value/],
+    ['deviceNodes: [{path: /a, major: -1}]', /major: want an integer of at least 0/],
+    ['intelRdt: {closID: a}', /unknown field ".*intelRdt"/],
   ] as const) {
     await writeFile(join(high, 'bad.yaml'), spec(device(2, edits)));
     await assert.rejects(read(2), problem);

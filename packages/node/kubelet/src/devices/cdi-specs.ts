@@ -1,15 +1,14 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { isRecord } from '@flotilla/api';
-import { errorMessage, ignoreCodes } from '@flotilla/base';
+import { ConfigError, errorMessage, ignoreCodes } from '@flotilla/base';
+import { type ConfigNode, parseConfigFile } from '@flotilla/config';
 import type { CdiEdits } from '@flotilla/runtimes';
 import { readLimitedAsync } from '@flotilla/system';
-import { parseConfig } from '@flotilla/yaml';
 
 interface CdiSpec {
   readonly file: string;
   readonly kind: string;
-  readonly containerEdits?: CdiEdits;
+  readonly containerEdits: CdiEdits | undefined;
   readonly devices: readonly { readonly name: string; readonly containerEdits: CdiEdits }[];
 }
 
@@ -40,73 +39,60 @@ async function readSpecs(directory: string, problems: string[]): Promise<CdiSpec
     if (!/\.(json|yaml)$/.test(name)) continue;
     const file = join(directory, name);
     try {
-      // The cast is safe, because the value has the shape of a spec.
-      specs.push({ ...(specShape(parseConfig(await readLimitedAsync(file)), 'spec') as CdiSpec), file });
+      specs.push(readSpec(parseConfigFile(await readLimitedAsync(file), file, { isTextField }), file));
     } catch (error) {
-      problems.push(`${file}: ${errorMessage(error)}`);
+      problems.push(error instanceof ConfigError ? error.message : `${file}: ${errorMessage(error)}`);
     }
   }
   return specs;
 }
 
-/** Validates a value, and returns it without null fields. */
-type Shape = (value: unknown, path: string) => unknown;
+const numbers = ['major', 'minor', 'fileMode', 'uid', 'gid'];
 
-function fail(path: string, problem: string): never {
-  throw new Error(`${path} ${problem}`);
+/** A device's name or an argument may look like a number. */
+const isTextField = (path: readonly string[]) => ![...numbers, 'timeout', 'additionalGids'].includes(path.at(-1) ?? '');
+
+function readSpec(spec: ConfigNode, file: string): CdiSpec {
+  checkTexts(spec, 'cdiVersion', [spec.requiredText('cdiVersion')], /^v?[01]\./);
+  const devices = (spec.has('devices') ? spec.nodes('devices') : spec.missing('devices')).map((device) => {
+    device.raw('annotations');
+    const containerEdits = readEdits(device.node('containerEdits') ?? device.missing('containerEdits'));
+    return { name: device.requiredText('name'), containerEdits };
+  });
+  const shared = spec.node('containerEdits');
+  const read = { file, kind: spec.requiredText('kind'), devices, containerEdits: shared && readEdits(shared) };
+  spec.raw('annotations');
+  spec.end({ allowsNull: true });
+  return read;
 }
 
-function string(pattern = /^/): Shape {
-  return (value, path) => {
-    if (typeof value === 'object') fail(path, 'must be a string');
-    return pattern.test(String(value)) ? String(value) : fail(path, `must match ${pattern}`);
-  };
+function readEdits(edits: ConfigNode): CdiEdits {
+  const hooks = edits.nodes('hooks');
+  for (const owner of [edits, ...hooks]) checkTexts(owner, 'env', owner.texts('env'), /^[^=]+=/);
+  for (const hook of hooks) {
+    hook.oneOf('hookName', ['prestart', 'createRuntime', 'createContainer', 'startContainer', 'poststart', 'poststop']);
+    hook.requiredText('path');
+    hook.texts('args');
+    hook.integer('timeout', 0);
+  }
+  for (const node of edits.nodes('deviceNodes')) {
+    node.requiredText('path');
+    node.text('hostPath');
+    checkTexts(node, 'type', [node.text('type') ?? ''], /^[bc]?$/);
+    checkTexts(node, 'permissions', [node.text('permissions') ?? ''], /^([rwm]*|none)$/);
+    for (const name of numbers) node.integer(name, 0);
+  }
+  for (const mount of edits.nodes('mounts')) {
+    mount.requiredText('hostPath');
+    mount.requiredText('containerPath');
+    mount.text('type');
+    mount.texts('options');
+  }
+  if (!edits.list('additionalGids').every((gid) => Number.isInteger(gid) && Number(gid) >= 0))
+    throw edits.problem('additionalGids: want integers of at least 0');
+  return JSON.parse(JSON.stringify(edits.value, (_name, value: unknown) => value ?? undefined));
 }
 
-function list(item: Shape): Shape {
-  return (value, path) =>
-    Array.isArray(value) ? value.map((one, index) => item(one, `${path}[${index}]`)) : fail(path, 'must be a list');
+function checkTexts(node: ConfigNode, name: string, texts: readonly string[], pattern: RegExp): void {
+  if (!texts.every((text) => pattern.test(text))) throw node.problem(`${name}: must match ${pattern}`);
 }
-
-function object(required: Readonly<Record<string, Shape>>, optional: Readonly<Record<string, Shape>>): Shape {
-  const shapes = new Map(Object.entries({ ...required, ...optional }));
-  return (value, path) => {
-    if (!isRecord(value)) fail(path, 'must be an object');
-    for (const key of Object.keys(required)) if ((value[key] ?? '') === '') fail(`${path}.${key}`, 'is required');
-    const check = (key: string) => shapes.get(key)?.(value[key], `${path}.${key}`) ?? fail(`${path}.${key}`, 'is not supported');
-    return Object.fromEntries(Object.keys(value).flatMap((key) => (value[key] === null ? [] : [[key, check(key)]])));
-  };
-}
-
-const natural: Shape = (value, path) =>
-  Number.isInteger(value) && Number(value) >= 0 ? value : fail(path, 'must be a non-negative integer');
-const annotations: Shape = (value) => value;
-const env = list(string(/^[^=]+=/));
-const deviceNode = object(
-  { path: string() },
-  {
-    hostPath: string(),
-    type: string(/^[bc]?$/),
-    permissions: string(/^([rwm]*|none)$/),
-    major: natural,
-    minor: natural,
-    fileMode: natural,
-    uid: natural,
-    gid: natural,
-  },
-);
-const hookName = string(/^(prestart|createRuntime|createContainer|startContainer|poststart|poststop)$/);
-const containerEdits = object(
-  {},
-  {
-    env,
-    deviceNodes: list(deviceNode),
-    mounts: list(object({ hostPath: string(), containerPath: string() }, { type: string(), options: list(string()) })),
-    hooks: list(object({ hookName, path: string() }, { args: list(string()), env, timeout: natural })),
-    additionalGids: list(natural),
-  },
-);
-const specShape = object(
-  { cdiVersion: string(/^v?[01]\./), kind: string(), devices: list(object({ name: string(), containerEdits }, { annotations })) },
-  { containerEdits, annotations },
-);

@@ -23,7 +23,7 @@ test('resolves image names with a registry, tag or digest, preferring the most s
   assert.deepEqual(catalog.get(spec.image)?.command, [process.execPath, join(folder, 'cart.mjs')]);
   await writeFile(
     join(folder, 'cart-v2.json'),
-    JSON.stringify({ name: 'registry.example.org:5000/shop/cart:v2', command: ['true'] }),
+    `\ufeff${JSON.stringify({ name: 'registry.example.org:5000/shop/cart:v2', command: ['true'] })}`, // as Notepad saves it
   );
   assert.deepEqual(new ImageCatalog([folder]).get(spec.image)?.command, ['true']);
   assert.equal(catalog.pull({ image: 'whatever', command: ['ls'] }).ref, 'process://whatever');
@@ -32,14 +32,14 @@ test('resolves image names with a registry, tag or digest, preferring the most s
 test('rejects an invalid catalog file, naming the file and the problem', () => {
   for (const [text, problem] of [
     ['{', 'JSON'],
-    ['null', '"name"'],
-    ['{"name": ""}', '"name"'],
-    ['{"name": "x"}', '"command"'],
-    ['{"name": "x", "command": []}', '"command"'],
-    ['{"name": "x", "command": [1]}', '"command"'],
-    ['{"name": "x", "command": ["a"], "args": "b"}', '"args"'],
-    ['{"name": "x", "command": ["a"], "env": [{"name": "A"}]}', '"env"'],
-    ['{"name": "x", "command": ["a"], "workingDir": 1}', '"workingDir"'],
+    ['null', 'want a mapping'],
+    ['{"name": ""}', 'name: Required'],
+    ['{"name": "x"}', 'command: '],
+    ['{"name": "x", "command": []}', 'command: '],
+    ['{"name": "x", "command": [1]}', 'command: '],
+    ['{"name": "x", "command": ["a"], "args": "b"}', 'args: want'],
+    ['{"name": "x", "command": ["a"], "env": [{"name": "A"}]}', 'env[0].value: Required'],
+    ['{"name": "x", "command": ["a"], "workingDir": 1}', 'workingDir: want'],
   ] as const) {
     assert.throws(
       () => parseCatalogImage('/images/x.json', text),

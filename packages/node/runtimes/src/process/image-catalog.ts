@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { readdirSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { errorMessage } from '@flotilla/base';
+import { ConfigNode } from '@flotilla/config/config-node';
 import { checkoutRoot, readLimited } from '@flotilla/system';
 import type { EnvEntry, Image, ImageSpec } from '../runtime.js';
 import { RuntimeError } from '../runtime.js';
@@ -73,7 +74,7 @@ export class ImageCatalog {
     const images = new Map<string, CatalogImage>();
     for (const folder of this.#folders) {
       for (const file of jsonFiles(folder)) {
-        const image = parseCatalogImage(file, readLimited(file).toString());
+        const image = parseCatalogImage(file, new TextDecoder().decode(readLimited(file)));
         images.set(image.name, image);
       }
     }
@@ -87,29 +88,23 @@ function toImage({ name, digest }: CatalogImage): Image {
 
 /** @throws RuntimeError naming the file and what is wrong in it */
 export function parseCatalogImage(file: string, text: string): CatalogImage {
-  const fail = (what: string): never => {
-    throw new RuntimeError(`image catalog: ${file}: ${what}`);
-  };
-  let value: Record<string, unknown>;
   try {
-    value = JSON.parse(text) as Record<string, unknown>; // The cast is safe, because the fields are validated below.
+    const image = new ConfigNode(JSON.parse(text));
+    const name = image.requiredText('name');
+    const command = image.texts('command');
+    if (command.length === 0) image.missing('command');
+    const workingDir = image.text('workingDir');
+    return {
+      name,
+      command: command.map((element, i) => resolveElement(element, i, dirname(file))),
+      args: image.texts('args'),
+      env: image.nodes('env').map((one) => ({ name: one.parsed('name', String), value: one.parsed('value', String) })),
+      workingDir: workingDir === undefined || isAbsolute(workingDir) ? workingDir : resolve(dirname(file), workingDir),
+      digest: `sha256:${createHash('sha256').update(text).digest('hex')}`,
+    };
   } catch (error) {
-    return fail(errorMessage(error));
+    throw new RuntimeError(`image catalog: ${file}: ${errorMessage(error)}`);
   }
-  const { name, command, args = [], env = [], workingDir } = value ?? {};
-  if (typeof name !== 'string' || name === '') return fail('"name" must be the name of an image');
-  if (!isStrings(command) || command.length === 0) return fail('"command" must be a list of strings with at least one element');
-  if (!isStrings(args)) return fail('"args" must be a list of strings');
-  if (!isEnv(env)) return fail('"env" must be a list of {"name": "…", "value": "…"}');
-  if (workingDir !== undefined && typeof workingDir !== 'string') return fail('"workingDir" must be a string');
-  return {
-    name,
-    command: command.map((element, i) => resolveElement(element, i, dirname(file))),
-    args,
-    env,
-    workingDir: workingDir === undefined || isAbsolute(workingDir) ? workingDir : resolve(dirname(file), workingDir),
-    digest: `sha256:${createHash('sha256').update(text).digest('hex')}`,
-  };
 }
 
 /** Names to try, the most exact first: `docker.io/library/nginx:1.27@sha256:…` → `docker.io/library/nginx:1.27`, `nginx:1.27`, `nginx`. */
@@ -130,12 +125,4 @@ function jsonFiles(folder: string): string[] {
     .filter((name) => name.endsWith('.json'))
     .sort()
     .map((name) => join(folder, name));
-}
-
-function isStrings(value: unknown): value is string[] {
-  return Array.isArray(value) && value.every((item) => typeof item === 'string');
-}
-
-function isEnv(value: unknown): value is EnvEntry[] {
-  return Array.isArray(value) && value.every((item) => typeof item?.name === 'string' && typeof item?.value === 'string');
 }

@@ -1,5 +1,6 @@
 import { isRecord } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
+import { ConfigNode } from '@flotilla/config';
 import { ConfigError } from '@flotilla/process';
 import { readLimited } from '@flotilla/system';
 import { decodeYaml, parseConfigDocuments } from '@flotilla/yaml';
@@ -98,17 +99,13 @@ function partOf({ apiVersion, kind }: Fields, path: string): keyof KubeadmConfig
  * @throws ConfigError for another type
  */
 export function textAt(fields: Fields, path: string): string | undefined {
-  const value = valueAt(fields, path) ?? '';
-  if (typeof value !== 'string' && typeof value !== 'number')
-    throw new ConfigError(`${path}: want a string, not ${JSON.stringify(value)}`);
-  return value === '' ? undefined : String(value);
+  const value = valueAt(fields, path);
+  return typeof value === 'number' ? String(value) : new ConfigNode({ [path]: value }).text(path) || undefined;
 }
 
 /** @throws ConfigError if the value is not a list */
 export function listAt(fields: Fields, path: string): readonly unknown[] {
-  const value = valueAt(fields, path) ?? [];
-  if (!Array.isArray(value)) throw new ConfigError(`${path}: want a list, not ${JSON.stringify(value)}`);
-  return value;
+  return new ConfigNode({ [path]: valueAt(fields, path) }).list(path);
 }
 
 /** @throws ConfigError if the value is not a list, or an item is a map, a list or empty */

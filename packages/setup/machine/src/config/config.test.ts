@@ -167,7 +167,7 @@ etcd: { external: { endpoints: ["https://e:2379"], caFile: /e/ca.crt } }`;
   test('is rejected for an unknown version, kind or field, or an invalid value', () => {
     for (const [change, message] of [
       [['v1beta4', 'v1beta9'], /v1beta9 is not a supported version \(v1beta3, v1beta4\)/],
-      [['controlPlaneEndpoint', 'controlPlaneEnd'], /unknown field "controlPlaneEnd" of ClusterConfiguration/],
+      [['controlPlaneEndpoint', 'controlPlaneEnd'], /ClusterConfiguration: unknown field "controlPlaneEnd"; want /],
       [['podSubnet', 'podSub'], /unknown field "networking.podSub"/],
       [['kind: Init', 'kind: Reset'], /unknown kind "ResetConfiguration"/],
       [['kind: InitConfiguration', 'kind: constructor'], /unknown kind "constructor"/],

@@ -1,4 +1,4 @@
-import { isRecord } from '@flotilla/api';
+import { ConfigNode } from '@flotilla/config';
 import { ConfigError } from '@flotilla/process';
 
 /** The result of checking a value. Undefined if the value is supported. */
@@ -38,29 +38,22 @@ export function applyFieldCheck(subject: string, verdict: FieldCheckResult): rea
  * @throws ConfigError for a field that is unknown or unsupported
  */
 export function checkDocument(document: Readonly<Record<string, unknown>>, rules: FieldRules, file: string): readonly string[] {
-  const named = (path: string) => `field "${path}" of ${String(document['kind'])}`;
-  const check = (value: unknown, rule: Rule, path: string): readonly string[] => {
-    const subject = `${file}: ${named(path)}`;
-    if (rule === true || value === null) return [];
-    if (typeof rule === 'string') return applyFieldCheck(subject, { ignored: rule });
-    if (typeof rule === 'function') return applyFieldCheck(subject, rule(value));
+  const kind = String(document['kind']);
+  const check = (node: ConfigNode, known: FieldRules): readonly string[] =>
+    node
+      .only(Object.keys(known))
+      .names()
+      .flatMap((name) => {
+        const rule = known[name] ?? true;
+        const subject = `${file}: field "${node.pathOf(name)}" of ${kind}`;
+        if (rule === true || !node.has(name)) return [];
+        if (typeof rule === 'string') return applyFieldCheck(subject, { ignored: rule });
+        if (typeof rule === 'function') return applyFieldCheck(subject, rule(node.raw(name)));
+        if (!isList(rule)) return check(node.section(name), rule);
+        return node.nodes(name, { allowsNull: true }).flatMap((item) => check(item, rule[0]));
+      });
 
-    if (isList(rule)) {
-      if (!Array.isArray(value)) throw new ConfigError(`${subject} must be a list`);
-      return value.flatMap((item, i) => check(item, rule[0], `${path}[${i}]`));
-    }
-
-    if (!isRecord(value)) throw new ConfigError(`${subject} must be an object`);
-    return Object.entries(value).flatMap(([field, inner]) => {
-      const innerPath = path === '' ? field : `${path}.${field}`;
-      const innerRule = Object.hasOwn(rule, field) ? rule[field] : undefined;
-      if (innerRule === undefined)
-        throw new ConfigError(`${file}: unknown ${named(innerPath)}; want ${Object.keys(rule).join(', ')}`);
-      return check(inner, innerRule, innerPath);
-    });
-  };
-
-  return check(document, { apiVersion: true, kind: true, ...rules }, '');
+  return check(new ConfigNode(document, { name: `${file}: ${kind}` }), { apiVersion: true, kind: true, ...rules });
 }
 
 function isList(rule: FieldRules | readonly [FieldRules]): rule is readonly [FieldRules] {

@@ -100,7 +100,7 @@ for (const [from, to, message] of [
   ['kube-vip', 'nginx', /want haproxy or kube-vip/],
   ['address: 10.0.0.10', "address: ''", /kube-vip needs a free IP/],
   ['worker:', 'workers:', /unknown field "spec.roleGroups.workers"/],
-  ['worker: [cp1, "n[2:3]"]', 'worker: n2', /spec.roleGroups.worker: want a list, not "n2"/],
+  ['worker: [cp1, "n[2:3]"]', 'worker: n2', /spec.roleGroups.worker: want a list$/],
   ['password:', 'pasword:', /unknown field "spec.hosts\[0\].pasword"/],
   ['network:', 'netwrok:', /unknown field "spec.netwrok"/],
   ['012345', 'null', /password is empty/],

@@ -1,7 +1,8 @@
 import { parseGoDuration } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
+import type { ConfigNode } from '@flotilla/config';
 import { ConfigError } from '@flotilla/process';
-import { type ConfigNode, readConfigDocument, readConfigMapping } from '../../config-document.js';
+import { readConfigMapping } from '../../config-files.js';
 import { kmsTimeoutByDefaultMs } from '../../limits.js';
 import { aesCbc, aesGcm, secretbox } from './ciphers.js';
 import { KmsPlugin } from './kms/kms-plugin.js';
@@ -28,10 +29,9 @@ const versions = ['apiserver.config.k8s.io/v1'];
  */
 export function readEncryptionConfig(path: string, clock: Clock): EncryptionConfig {
   // Like Kubernetes, also accept the older kind `EncryptionConfig`, which many guides use.
-  const hasOldKind = readConfigMapping(path).text('kind') === 'EncryptionConfig';
-  const document = hasOldKind
-    ? readConfigDocument(path, 'EncryptionConfig', ['v1'])
-    : readConfigDocument(path, 'EncryptionConfiguration', versions);
+  const document = readConfigMapping(path);
+  if (document.text('kind') === 'EncryptionConfig') document.ofKind('EncryptionConfig', ['v1']);
+  else document.ofKind('EncryptionConfiguration', versions);
   const nodes = document.nodes('resources');
   if (nodes.length === 0) throw document.problem('resources: Required value: at least one resource');
   const plugins = new Map<string, KmsPlugin>();

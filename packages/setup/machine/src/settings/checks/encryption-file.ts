@@ -22,7 +22,7 @@ const identity: Provider = { identity: {} };
 export function readEncryptionRules(path: string, content?: string): EncryptionRules {
   let document: unknown;
   try {
-    document = parseConfig(content ?? readLimited(path).toString());
+    document = parseConfig(content ?? readLimited(path));
   } catch (error) {
     if (error instanceof FileTooLargeError) throw error;
     const reason = error instanceof Error && 'code' in error ? error.code : 'it is not valid YAML';

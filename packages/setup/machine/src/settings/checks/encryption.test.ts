@@ -1,4 +1,7 @@
 import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { pick, seededRandom } from '@flotilla/base';
 import { refuseDroppedKeys } from './encryption.js';
@@ -86,4 +89,12 @@ test('a file that lacks the writing key is refused while the store is down', asy
   const storedLabels = () => Promise.reject(new Error('the store is down'));
   const options = { currentPath: '/pki/keys.json', skipped: [] };
   await assert.rejects(refuseDroppedKeys([rule('secrets', ours)], [], storedLabels, options), /lacks the key secretbox:ours/);
+});
+
+test('a file in UTF-16 is read, as the API server reads it', (t) => {
+  const dir = mkdtempSync(join(tmpdir(), 'flotilla-encryption-'));
+  t.after(() => rmSync(dir, { recursive: true }));
+  const resources = [rule('secrets', ours)];
+  writeFileSync(join(dir, 'keys.json'), `\ufeff${JSON.stringify({ resources })}`, 'utf16le');
+  assert.deepEqual(readEncryptionRules(join(dir, 'keys.json')), resources);
 });

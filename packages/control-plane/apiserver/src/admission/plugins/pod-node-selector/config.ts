@@ -1,4 +1,4 @@
-import type { ConfigNode } from '../../../config-document.js';
+import type { ConfigNode } from '@flotilla/config';
 
 export type Labels = ReadonlyMap<string, string>;
 

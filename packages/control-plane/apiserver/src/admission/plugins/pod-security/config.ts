@@ -1,6 +1,7 @@
 import { dns1123LabelProblems, dns1123SubdomainProblems, type PodSecurityPolicy, podSecurityPolicyOf } from '@flotilla/api';
+import type { ConfigNode } from '@flotilla/config';
 import { ConfigError } from '@flotilla/process';
-import { type ConfigNode, rejectDuplicates } from '../../../config-document.js';
+import { rejectDuplicates } from '../../../config-files.js';
 
 /** A `PodSecurityConfiguration`. */
 export interface PodSecurityConfig {

@@ -7,7 +7,7 @@ import {
   type ResourceQuota,
   type ScopedResourceSelectorRequirement as Scope,
 } from '@flotilla/api';
-import type { ConfigNode } from '../../../config-document.js';
+import type { ConfigNode } from '@flotilla/config';
 
 /** What a namespace may consume only if one of its quotas covers it. */
 export interface LimitedResource {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readConfigLines, readConfigMapping } from './config-document.js';
+import { readConfigLines, readConfigMapping } from './config-files.js';
 import { testFile } from './testing/files.js';
 
 test('a configuration file in Windows-1252 is a ConfigError that names the cause', () => {
