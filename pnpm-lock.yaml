@@ -1031,9 +1031,6 @@ importers:
         specifier: workspace:*
         version: link:../yaml
     devDependencies:
-      '@flotilla/testing':
-        specifier: workspace:*
-        version: link:../../test/testing
       '@types/node':
         specifier: 26.6.13
         version: 26.6.13
@@ -1263,9 +1260,6 @@ importers:
       '@flotilla/protobuf':
         specifier: workspace:*
         version: link:../protobuf
-      '@flotilla/system':
-        specifier: workspace:*
-        version: link:../system
     devDependencies:
       '@flotilla/testing':
         specifier: workspace:*

@@ -2,7 +2,7 @@ import { ConfigError, errorMessage } from '@flotilla/base';
 
 type Fields = Readonly<Record<string, unknown>>;
 
-export interface ConfigSource {
+interface ConfigSource {
   /** The file's name in errors. */
   readonly name?: string;
   /** Gives the meaning of a word such as `no`, if the parser has left such words as strings. */
