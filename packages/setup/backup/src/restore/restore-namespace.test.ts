@@ -373,7 +373,17 @@ test('a claim whose manifest names its volume keeps that name, so that the next 
   }
 });
 
-test("such a claim gets the backup's data if an earlier restore has left its retained volume incomplete", async (t) => {
+test("a StatefulSet's claim names no volume, although one manager has created and bound it", async (t) => {
+  const metadata = { managedFields: [{ ...managedFields[0], manager: 'kube-controller-manager', operation: 'Update' }] };
+  const ofSet = shopObject('v1/PersistentVolumeClaim', 'db', { metadata, spec: { volumeName: 'pv-db' } });
+  const { client, restore, pathOf, warnings } = await setUp(t, { claims: { db: 'a' }, objects: [ofSet, retained()] });
+  client.add(retained());
+  await restore();
+  assert.deepEqual([pathOf('db'), claimRefOf(client)?.uid], ['/on/a', 'old-db']);
+  assert.doesNotMatch(warnings.join(), /volumeName/);
+});
+
+test("a claim that names its volume gets the backup's data if an earlier restore has left its retained volume incomplete", async (t) => {
   for (const mark of [backupAnnotations.restoreChanges, backupAnnotations.restorePending]) {
     const { client, restore, pathOf, volumeNameOf, warnings } = await setUp(t, {
       claims: { db: 'a' },

@@ -119,6 +119,8 @@ export function namesItsVolume({ metadata }: Claim): boolean {
   return (metadata.managedFields ?? []).some(({ manager, fieldsV1 }) => {
     // The cast is safe, because the API server has validated the saved field set.
     const spec = (fieldsV1 as Readonly<Record<string, object | undefined>> | undefined)?.['f:spec'] ?? {};
-    return !isRestoreManager(manager) && 'f:volumeName' in spec && 'f:accessModes' in spec;
+    // The controller manager creates a StatefulSet's claims and also binds them, so it has both fields without an author's choice.
+    const isAuthor = !isRestoreManager(manager) && manager !== 'kube-controller-manager';
+    return isAuthor && 'f:volumeName' in spec && 'f:accessModes' in spec;
   });
 }
