@@ -26,7 +26,7 @@ import { belongsTo, chooseApplication, markOf } from './record/application.js';
 import { findApplication } from './record/find-application.js';
 import { History } from './record/history.js';
 import { type Members, readMembers } from './record/members.js';
-import { digestOf, type Entry, isPending, lastGood, positionOf } from './record/record.js';
+import { digestOf, type Entry, isPending, lastGood, pendingSinceMs, positionOf } from './record/record.js';
 import { setKeysAnnotation } from './record/set-marks.js';
 import { isOrdinary } from './record/trust.js';
 import type { RunOptions } from './run/after-failure.js';
@@ -180,7 +180,9 @@ async function wantedAt(
     );
   }
 
-  const snapshots = snapshotsOf(allowed, (entry) => (isOwn(entry) ? markOf(application) : undefined), title);
+  const markFor = (entry: Entry) => (isOwn(entry) ? markOf(application) : undefined);
+  const failedSinceMs = pendingSinceMs(history.records);
+  const snapshots = snapshotsOf(allowed, markFor, title).map((one) => ({ ...one, failedSinceMs }));
   return { wanted: snapshots.map((one) => (secrets === 'keep' ? withCurrentKeys(one, liveOf(one)) : one)), untouched };
 }
 

@@ -4,7 +4,8 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { describe, test } from 'node:test';
-import type { Deployment, Service } from '@flotilla/api';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Deployment, Pod, Service } from '@flotilla/api';
 import { eventually, isolatedNetwork, requires } from '@flotilla/testing';
 import {
   accountWith,
@@ -94,6 +95,29 @@ describe('a failed release', { concurrency: true }, () => {
     assert.match(await app.deploy([web({ ...stuck, version: 'v4' })]), /^failed.*Put back: +secret\/app, deployment\/web/s);
     assert.deepEqual([await app.image(), await app.secretData()], ['app:v1', { A: '1' }]);
   });
+
+  for (const way of ['a rollback', 'the next failure'])
+    test(`has its values in an earlier pod that starts meanwhile, so ${way} replaces that pod`, async () => {
+      const app = await newNamespace();
+      await ok(app.deploy([secret({ A: '1' }), reader('v1')]));
+      const broken = [secret({ A: '2' }), reader('stuck', stuck.container)];
+      assert.match(await app.deploy(broken, { keepsFailed: true }), /^failed/);
+
+      // A container's start has whole seconds.
+      await sleep(1_000);
+      const earlierPods = 'pods?labelSelector=version=v1';
+      await app.request('DELETE', earlierPods);
+      const { metadata } = await eventually('the earlier version runs again', async () => {
+        const [pod] = (await app.list(earlierPods)) as readonly Pod[];
+        assert.ok(pod?.status?.phase === 'Running' && pod.metadata.deletionTimestamp === undefined);
+        return pod;
+      });
+
+      assert.match(await (way === 'a rollback' ? app.rollBack() : app.deploy(broken)), /^ok|\nPut back: +secret\/app/);
+      const pods = await app.pods('web');
+      assert.deepEqual([pods.length, pods.includes(metadata.uid)], [1, false]);
+      assert.deepEqual([await app.image(), await app.secretData()], ['app:v1', { A: '1' }]);
+    });
 
   test('keeps a workload that has started on its claim, with its configuration, until a rollback asks for it', async () => {
     const app = await newNamespace();

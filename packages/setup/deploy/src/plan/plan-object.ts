@@ -20,6 +20,7 @@ import { checksumKeyAnnotation, isTracked, namesReadBy, withChecksums } from './
 import { type Checks, dryRun, dryRunCreation } from './dry-run.js';
 import { sharesImage } from './job-order.js';
 import { repeatsOnChange } from './prerequisites.js';
+import { hasRestartedDuringRelease } from './restarted-pods.js';
 import { withRecreateStrategy, withTcpProbe } from './safe-rollout.js';
 import { changesObject, type Step, type Wanted } from './step.js';
 
@@ -212,7 +213,10 @@ export async function planSnapshot(
   const target = { ...recorded, object: recreating ?? recorded.object };
   const step = await compare(checks, target, live, isScaled);
   const changed = changedAmong({ outdated: [], untracked: namesReadBy(target) }, target, configuration);
-  if (!restartsReaders || live === undefined || step.changesTemplate || changed.length === 0) return step;
+  if (live === undefined || changed.length === 0) return step;
+  const isOutdated =
+    (restartsReaders && !step.changesTemplate) || (await hasRestartedDuringRelease(checks.session, target, live));
+  if (!isOutdated) return step;
   if (kindOf(target) === 'StatefulSet.apps') return { ...step, changedConfiguration: changed };
 
   const object = withRestart(target.object, checks.session.client.clock.wallMs());

@@ -10,6 +10,8 @@ export interface Wanted extends Target {
   readonly mark?: string | undefined;
   /** Whether `object` is a recorded version instead of a manifest. */
   readonly isSnapshot?: boolean;
+  /** Of a snapshot that undoes failed or interrupted releases: when the first of them began. */
+  readonly failedSinceMs?: number | undefined;
   /** See `ApplyOptions`. */
   readonly alsoApplied?: object | undefined;
 }

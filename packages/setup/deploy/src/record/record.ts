@@ -56,6 +56,12 @@ export function isPending(record: ReleaseRecord | undefined): boolean {
   return record?.result === 'unfinished' || record?.result === 'failed';
 }
 
+/** When the first of the newest releases began that have neither succeeded nor been put back. */
+export function pendingSinceMs(records: readonly ReleaseRecord[]): number | undefined {
+  const first = records[records.findLastIndex((record) => !isPending(record)) + 1];
+  return first && Date.parse(first.time);
+}
+
 export function lastGood(records: readonly ReleaseRecord[]): ReleaseRecord | undefined {
   return records.findLast(({ result }) => result === 'good');
 }

@@ -3,7 +3,7 @@ import { findSame, isJob, isRestorable, type Named, nameIn, withoutRepeats } fro
 import { orderNote } from '../plan/job-order.js';
 import { keptNames } from '../plan/leftovers.js';
 import { changesObject, type Step } from '../plan/step.js';
-import type { Entry, ReleaseRecord } from '../record/record.js';
+import { type Entry, pendingSinceMs, type ReleaseRecord } from '../record/record.js';
 import { isOutage, type Live, namesOf } from '../session.js';
 import { NotReadyError } from '../wait/problems.js';
 import type { Change } from './change.js';
@@ -82,6 +82,7 @@ async function undo({ session, change, record, follows, removed }: Run, before: 
     touched: [...steps, ...removed],
     steps,
     answered: record.answered,
+    failedSinceMs: pendingSinceMs([...history.records, record]),
   });
 
   // If the state that was found does not work either, a rollback goes on to the release before it.

@@ -5,7 +5,7 @@ import { reads } from '../plan/leftovers.js';
 import { contentOf, type Entry } from '../record/record.js';
 import type { Live, Session } from '../session.js';
 import { statusesOf } from '../wait/judge.js';
-import { isOfRevision, isOwnedBy, listRevisions, listSelected } from '../wait/revisions.js';
+import { hasTemplate, listRevisions, listSelected } from '../wait/revisions.js';
 
 /**
  * Marks the earlier versions that must not come back by themselves: those of workloads that have started on their claims,
@@ -57,8 +57,7 @@ async function hasStartedOnClaim(session: Session, workload: Live, earlier: Kube
 
   // Every revision after the earlier one is new, because an interrupted release may have come in between.
   const earlierTemplate = fieldAt(earlier, 'spec', 'template');
-  const old = revisions.filter(({ template }) => equalJson(template, earlierTemplate));
-  const isOld = (pod: (typeof pods)[number]) => old.some(({ id, uid }) => isOwnedBy(pod, uid) || isOfRevision(pod, id));
+  const isOld = (pod: (typeof pods)[number]) => hasTemplate(pod, earlierTemplate, revisions);
   if (runsBeside && pods.some((pod) => isOld(pod) && isReady(pod) && pod.metadata.deletionTimestamp === undefined)) return false;
   return pods.some((pod) => !isOld(pod) && hasRun(pod, writers));
 }

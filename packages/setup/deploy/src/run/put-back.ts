@@ -23,6 +23,8 @@ interface Undoing {
   /** The release's steps. The site is checked through their Ingresses and Services. */
   readonly steps: readonly Step[];
   readonly answered: readonly string[];
+  /** When the first change that is undone began. */
+  readonly failedSinceMs: number | undefined;
 }
 
 export interface Undone {
@@ -53,7 +55,8 @@ export function snapshotsOf(
 }
 
 /** Puts back as much as it can, and waits for the result. It throws only if it is interrupted, or cannot read the cluster. */
-export async function putBack(session: Session, { application, before, touched, steps, answered }: Undoing): Promise<Undone> {
+export async function putBack(session: Session, undoing: Undoing): Promise<Undone> {
+  const { application, before, touched, steps, answered, failedSinceMs } = undoing;
   const existing = await outlasting(session, () => readAll(session, before));
   const isOurs = (entry: Named) => {
     const live = findSame(existing, entry)?.live;
@@ -65,7 +68,7 @@ export async function putBack(session: Session, { application, before, touched, 
   const remaining = own.filter((entry) => entry.isHeld || entry.content === 'withheld');
 
   const markFor = (entry: Entry) => (findSame(existing, entry) === undefined ? markOf(application) : undefined);
-  const wanted = snapshotsOf(returning, markFor, 'the earlier version');
+  const wanted = snapshotsOf(returning, markFor, 'the earlier version').map((one) => ({ ...one, failedSinceMs }));
   const created = existing.filter((object) => findSame(returning, object)?.content === 'absent');
   const { steps: planned, rejected } = await outlasting(session, () => planSteps(newChecks(session, wanted), false));
   const leftovers = await outlasting(session, () => sortLeftovers(session, created, wanted));

@@ -1,4 +1,5 @@
 import {
+  equalJson,
   type KubernetesObject,
   type LabelSelector,
   labelSelectorText,
@@ -71,6 +72,10 @@ function templateOf(revision: Persisted): Revision['template'] {
   const { $patch, ...template } = recordAt(fieldAt(revision, 'data') ?? revision, 'spec', 'template');
   const { 'pod-template-hash': hash, ...labels } = recordAt(template, 'metadata', 'labels');
   return { ...template, metadata: { ...recordAt(template, 'metadata'), labels } };
+}
+
+export function hasTemplate(pod: Persisted, template: unknown, revisions: readonly Revision[]): boolean {
+  return revisions.some((one) => equalJson(one.template, template) && (isOwnedBy(pod, one.uid) || isOfRevision(pod, one.id)));
 }
 
 /** For the pods of a StatefulSet or DaemonSet. */
