@@ -9,6 +9,7 @@ import { checkSite } from './checks.js';
 import { readFacts } from './facts.js';
 import { mishaps } from './mishaps.js';
 import { recipes } from './recipes/index.js';
+import { prepareForLastRelease } from './recipes/machines.js';
 import { firstRelease } from './recipes/releases.js';
 import { chosenVm, type Site, type Turn, tiersOnlyOn, visitsSucceed, vmsInDns } from './site.js';
 import { formatStep, type Interruption, isRecipe, type Step } from './steps.js';
@@ -31,6 +32,7 @@ export async function openSite(
 ): Promise<Site> {
   const tutorial = new TutorialSteps(cluster);
   await cluster.start();
+  if (isOnRelease) await Promise.all(cluster.vms.map(prepareForLastRelease));
   await tutorial.createCluster();
   await tutorial.startSite({ redirects: !isOnRelease });
   await cluster.onWorkstation(tutorial.step('/root/site.yaml'));
