@@ -29,6 +29,7 @@ import { sufficientQuotaBytes } from './store-quota.js';
 const machineKeys = [
   /^(?:minions|csinodes|volumeattachments)\//,
   /^clusterroles\/flotilla:signed-config$/,
+  /^(?:configmaps|roles|rolebindings)\/kube-public\/flotilla-compose$/,
   /^leases\/(?:kube-node-lease|kube-system)\//,
   /^(?:configmaps\/kube-system\/kubeadm-config|configmaps\/kube-public\/cluster-info|secrets\/kube-system\/kubeadm-certs)$/,
 ];

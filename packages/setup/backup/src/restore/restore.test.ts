@@ -58,6 +58,8 @@ test('restoring the store drops old Nodes and controller-owned pods, unschedules
   const store = {
     'minions/old': {},
     'leases/kube-node-lease/old': {},
+    'configmaps/kube-public/flotilla-compose': {},
+    'rolebindings/kube-public/flotilla-compose': {},
     'persistentvolumes/pv': { metadata: {} },
     'pods/default/bare': { metadata: { name: 'bare' }, spec: { nodeName: 'old' }, status: { phase: 'Running' } },
     'pods/default/managed': { metadata: { ownerReferences } },

@@ -174,3 +174,12 @@ test("an upgrade gives the gateways' Role the ConfigMaps of the new release", as
   const { rules } = await roles.get(metadata.name, { namespace: metadata.namespace });
   assert.ok(rules?.some(({ resourceNames }) => resourceNames?.includes('flotilla-hostnames')));
 });
+
+test('only a Compose cluster says where its ports are published', async (t) => {
+  const { client, pki } = await start(t);
+  const announced = async () => (await client.resource(resourceTypes.configMaps).list({ namespace: 'kube-public' })).items;
+  await applyAddons(client, cluster, pki, ['ConfigMap']);
+  assert.deepEqual(await announced(), []);
+  await applyAddons(client, { ...cluster, compose: {} }, pki, ['ConfigMap']);
+  assert.deepEqual((await announced())[0]?.data, { publishedAddress: '127.0.0.1' });
+});

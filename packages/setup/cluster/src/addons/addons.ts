@@ -25,6 +25,7 @@ const retry = { baseMs: 500, maxMs: 5_000 } as const;
 const apiStartupMs = 600_000;
 const dashboardManifest = 'addons/dashboard/manifests/dashboard.yaml';
 const cloudManifest = 'control-plane/cloud-controller-manager/manifests/rbac.yaml';
+const composeManifest = 'setup/cluster/manifests/compose.yaml';
 
 /** The kinds that an upgrade applies: what a new release's add-ons need to work. A Role needs its Namespace. */
 export const upgradedKinds = ['Namespace', 'Role', 'ClusterRole', 'ClusterRoleBinding', 'APIService', 'EndpointSlice'];
@@ -46,6 +47,7 @@ export async function applyAddons(
 
   const manifests = [dashboardManifest];
   if (cluster.hasCloudController === true) manifests.push(cloudManifest);
+  if (cluster.compose !== undefined) manifests.push(composeManifest);
   for (const manifest of manifests) {
     for (const object of addonObjects(manifest, cluster, caPem).filter(isSelected)) await createOrReplace(client, object);
   }
