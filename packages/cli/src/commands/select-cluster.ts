@@ -10,7 +10,7 @@ import type { KubeconfigFlags } from './kubeconfig-flag.js';
 const ofHost = ['init', 'join', 'init-store', 'create cluster', 'certificates', 'host', 'welcome', 'supervise', 'backup task'];
 /** These create a cluster or print how to select one, so `KUBECONFIG` does not apply. Only `env` needs the cluster to exist. */
 const creating = ['up', 'env', 'doctor'];
-/** These never take their cluster from `KUBECONFIG`. */
+/** These never take their cluster from `KUBECONFIG`, except for a namespace's restore on a workstation. */
 const destructive = ['down', 'stop', 'reset', 'retire', 'restore', 'recover', 'backup restore'];
 
 /** The flags that affect the selection, in the commands that have them. */
@@ -20,6 +20,7 @@ interface GivenFlags {
   readonly kubeconfig?: string;
   readonly local?: boolean;
   readonly imageDir?: string;
+  readonly namespace?: string;
 }
 
 export function pathOf(command: Command): string {
@@ -80,11 +81,14 @@ function checkName(name: string, state: StateDir, path: string): void {
 
 async function follow(command: Command, stateDir: string, isChosen: boolean): Promise<Followed> {
   const path = pathOf(command);
-  const { kubeconfig, local, imageDir } = command.opts<GivenFlags>();
+  const { kubeconfig, local, imageDir, namespace } = command.opts<GivenFlags>();
   const paths = process.env['KUBECONFIG'];
   if ([...ofHost, ...creating, 'clusters'].includes(path) || imageDir !== undefined) return {};
 
-  const usesApi = local !== true && command.options.some(({ long }) => long === '--kubeconfig');
+  const restoresFromWorkstation =
+    path === 'backup restore' && namespace !== undefined && !isChosen && new StateDir(stateDir).load() === undefined;
+  const isDestructive = destructive.includes(path) && kubeconfig === undefined && !restoresFromWorkstation;
+  const usesApi = !isDestructive && local !== true && command.options.some(({ long }) => long === '--kubeconfig');
   if (isChosen && usesApi) requireCluster(new StateDir(stateDir), command);
 
   // Imported lazily, because most runs read no kubeconfig here.
@@ -97,7 +101,7 @@ async function follow(command: Command, stateDir: string, isChosen: boolean): Pr
   }
 
   let use: ClusterUse = usesApi ? 'api' : 'state';
-  if (destructive.includes(path)) use = 'destructive';
+  if (isDestructive) use = 'destructive';
   return (await load()).followKubeconfig(paths, stateDir, use);
 }
 

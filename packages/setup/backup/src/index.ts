@@ -1,5 +1,6 @@
 export { withControlPlane } from './access/control-plane.js';
 export { ownBranch } from './access/own-branch.js';
+export { workstationOf } from './access/workstation.js';
 export { type BackupOutline, type Branch, branchOf, type Contents, errorsOf, isPartial } from './archive/format.js';
 export { readArchive, readOutline } from './archive/read-archive.js';
 export { createBackup } from './create/create-backup.js';

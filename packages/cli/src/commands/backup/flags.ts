@@ -14,6 +14,7 @@ import { StateDir } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { type Command, Option } from 'commander';
 import type { SelectionFlags } from '../command.js';
+import type { KubeconfigFlags } from '../kubeconfig-flag.js';
 
 export interface RepositoryFlags {
   readonly repository?: string;
@@ -64,7 +65,9 @@ export function repositoryOf(flags: SourceFlags, reporter: Reporter): Repository
 }
 
 /** @returns undefined unless this host is a control plane of a running cluster */
-export async function runningBranch(flags: PkiFlags, reporter: Reporter): Promise<Branch | undefined> {
+export async function runningBranch(flags: KubeconfigFlags & PkiFlags, reporter: Reporter): Promise<Branch | undefined> {
+  // This host's cluster may not be that of the kubeconfig, whose API does not show its branch.
+  if (flags.kubeconfig !== undefined) return undefined;
   try {
     const state = stateOf(flags);
     if (!state.load()?.specs.some(({ component }) => component === 'apiserver')) return undefined;

@@ -13,13 +13,12 @@ import {
   readOutline,
   recordManualBackup,
   repositorySettings,
-  restoreNamespace,
   restoreVolumes,
   reviewRestoredStore,
   runSchedules,
   withControlPlane,
 } from '@flotilla/backup';
-import { lockWaitMs, StateDir, takeLock, volumesDisk } from '@flotilla/cluster';
+import { StateDir, volumesDisk } from '@flotilla/cluster';
 import { ConfigError, listFlag, withProgress } from '@flotilla/process';
 import type { Command } from 'commander';
 import { renderColumns } from '../columns.js';
@@ -42,6 +41,7 @@ import {
 } from './flags.js';
 import { accessLines, omissionsText, setupLines, startText } from './next-steps.js';
 import { consoleReporter, describeOutline, openingRepositoryText, partialExitCode, partialText, summaryOf } from './output.js';
+import { type NamespaceFlags, restoreOneNamespace } from './restore-namespace.js';
 import { now, schedule, unschedule } from './schedule.js';
 import { exitOnSignals, interruptible } from './signals.js';
 import { warnOfUnsafePlace } from './unsafe-place.js';
@@ -135,16 +135,11 @@ const verify = defineCommand<PkiFlags & SourceFlags>({
   },
 });
 
-type RestoreFlags = PkiFlags &
-  SourceFlags & {
-    readonly namespace?: string;
-    readonly as?: string;
-    readonly restoreAccess: boolean;
-    readonly schedule: boolean;
-    readonly node: readonly string[];
-    readonly overwrite: readonly string[];
-    readonly otherStateDirs: readonly string[];
-  };
+type RestoreFlags = NamespaceFlags & {
+  readonly namespace?: string;
+  readonly schedule: boolean;
+  readonly otherStateDirs: readonly string[];
+};
 
 const restore = defineCommand<RestoreFlags>({
   name: 'restore',
@@ -159,6 +154,7 @@ const restore = defineCommand<RestoreFlags>({
       '--as <name>',
       'with --namespace: create a copy of this name, without hostnames or running pods, and with volumes of its own',
     );
+    command.option('--kubeconfig <file>', "with --namespace: an administrator's kubeconfig, to restore from a workstation");
     command.option('--restore-access', 'with --namespace: also create the role bindings that may have been withdrawn', false);
     command.option('--no-schedule', "do not continue the repository's backup schedule, as in a rehearsal beside the original");
     listFlag(
@@ -177,34 +173,28 @@ const restore = defineCommand<RestoreFlags>({
     if (flags.overwrite.length > 0 && namespace === undefined)
       throw new ConfigError('--overwrite needs --namespace; restore the cluster first, which leaves a share with data as it is');
     if (copy !== undefined && namespace === undefined) throw new ConfigError('--as needs --namespace, which names the original');
+    if (flags.kubeconfig !== undefined && namespace === undefined)
+      throw new ConfigError(
+        '--kubeconfig needs --namespace; to restore a whole cluster, run this command without it on the first new control plane',
+      );
     if (copy !== undefined && flags.overwrite.length > 0)
       throw new ConfigError('omit --overwrite with --as, because a copy gets new volumes');
     const isFile = name !== undefined && name !== '-' && flags.repository === undefined;
     if (isFile) await refuseSnapshot(name, flags.selection);
 
-    const state = stateOf(flags);
-    const reporter = consoleReporter();
-    const source = sourceOf(name, flags, reporter, { isForRestore: true });
     if (namespace !== undefined) {
       if (otherStateDirs.length > 0)
         throw new ConfigError('--namespace restores into a running cluster; run it on a control plane');
-      const holder = `"flotilla backup restore --namespace ${namespace}"`;
-      await takeLock(`${state.root} namespace ${copy ?? namespace}`, { holder, waitMs: lockWaitMs, print: console.error });
-      const reopen = name === '-' ? undefined : () => sourceOf(name, flags, reporter, { isForRestore: true });
-      await withControlPlane(state, (plane) =>
-        restoreNamespace(plane, source, {
-          namespace,
-          copy,
-          nodePairs,
-          restoresAccess,
-          overwrite: flags.overwrite,
-          reopen,
-          reporter,
-        }),
-      );
+      await restoreOneNamespace(name, namespace, flags);
       return 0;
     }
 
+    if (process.platform !== 'linux')
+      throw new ConfigError('a cluster needs Linux; run this command on the first new control plane, or pass --namespace');
+
+    const state = stateOf(flags);
+    const reporter = consoleReporter();
+    const source = sourceOf(name, flags, reporter, { isForRestore: true });
     const others = otherStateDirs.map((path) => new StateDir(path));
     const { repository, passwordFile } = flags;
     const continuesSchedule = repository !== undefined && flags.schedule !== false;

@@ -21,6 +21,11 @@ export interface SavedEntry {
 
 export type RegistryReader = Pick<Registry, 'entries' | 'decode' | 'readRecord'>;
 
+/** What the API can also provide. */
+export interface ObjectAccess extends Pick<Registry, 'get' | 'update'> {
+  list<T extends KubernetesObject>(prefix: string): Promise<Persisted<T>[]>;
+}
+
 /** Reads and writes API objects directly in the store, bypassing the API server. */
 export class Registry {
   readonly store: KeyValueStore;

@@ -13,8 +13,8 @@ import {
 import { defined } from '@flotilla/base';
 import { pathExists } from '@flotilla/system';
 import { inspectMount } from '../access/claim-mounts.js';
-import type { ControlPlane } from '../access/control-plane.js';
 import { kubeletPath, volumeTitle } from '../access/nodes.js';
+import type { Workstation } from '../access/workstation.js';
 import type { Contents, SavedVolume } from '../archive/format.js';
 import { rereadVolume } from '../archive/read-archive.js';
 import { uploadChunkBytes } from '../limits.js';
@@ -22,7 +22,7 @@ import { printable, type Reporter, reportBytes } from '../reporter.js';
 import { errorsOfVolume, withChanges } from './placement.js';
 
 /** A backup whose volumes go to the storage that their claims have. */
-export interface InPlaceRestore extends Pick<ControlPlane, 'client' | 'registry'>, Pick<Contents, 'index' | 'notes'> {
+export interface InPlaceRestore extends Pick<Workstation, 'client' | 'registry'>, Pick<Contents, 'index' | 'notes'> {
   /** Has the sections that were extracted. */
   readonly directory: string;
   readonly reopen?: (() => AsyncIterable<Buffer>) | undefined;
@@ -54,14 +54,14 @@ export function withoutWait<T extends KubernetesObject>(claim: T): T {
 }
 
 /** Records for `flotilla why` what a claim waits for, if it still waits. */
-export function setWaitReason({ registry }: Pick<ControlPlane, 'registry'>, volume: SavedVolume, reason: string): Promise<void> {
+export function setWaitReason({ registry }: Pick<Workstation, 'registry'>, volume: SavedVolume, reason: string): Promise<void> {
   return registry.update(claimKeyOf(volume), (claim) =>
     claim.metadata.annotations?.[awaitsData] === undefined ? claim : awaitingData(claim, 'if-empty', reason),
   );
 }
 
 /** The scheduled pods that use a volume's claim, and have not ended. */
-export async function podsOf({ registry }: Pick<ControlPlane, 'registry'>, { claim }: SavedVolume): Promise<Persisted<Pod>[]> {
+export async function podsOf({ registry }: Pick<Workstation, 'registry'>, { claim }: SavedVolume): Promise<Persisted<Pod>[]> {
   const pods = await registry.list<Pod>(`pods/${claim?.namespace}`);
   const usesClaim = (pod: Pod) => pod.spec.volumes?.some((volume) => claimNameOf(pod, volume) === claim?.name) === true;
   return pods.filter((pod) => pod.spec.nodeName !== undefined && !podIsTerminal(pod) && usesClaim(pod));

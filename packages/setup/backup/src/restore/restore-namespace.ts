@@ -2,11 +2,13 @@ import { join } from 'node:path';
 import { ignoreNotFound, type Persisted, type PersistentVolume, resourceTypes } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
 import type { ControlPlane } from '../access/control-plane.js';
+import { type Workstation, withTemporaryTransit } from '../access/workstation.js';
 import { replicatedVolumes, sections } from '../archive/format.js';
 import { readJsonLines } from '../archive/json-lines.js';
 import { readArchive } from '../archive/read-archive.js';
 import type { Reporter } from '../reporter.js';
 import { withTransit } from '../room/transit.js';
+import type { WriteGuard } from '../write-guard.js';
 import { withdrawnAccess } from './access.js';
 import { planCopy, requireCopyName } from './copy/plan-copy.js';
 import { createObjects } from './create-objects.js';
@@ -35,6 +37,8 @@ interface Options {
   readonly overwrite?: readonly string[];
   /** Reads the backup once more, for a volume that does not fit on this machine. */
   readonly reopen?: (() => AsyncIterable<Buffer>) | undefined;
+  /** Selects this cluster in a suggested command. It has a leading space. */
+  readonly clusterFlag?: string;
   readonly reporter: Reporter;
 }
 
@@ -42,11 +46,16 @@ interface Options {
  * Creates a namespace's missing objects, volumes and loaded images in a running cluster. The content of existing
  * ones is changed only with `overwrite`, so a failed restore can be repeated.
  */
-export async function restoreNamespace(plane: ControlPlane, source: AsyncIterable<Buffer>, options: Options): Promise<void> {
+export async function restoreNamespace(
+  access: ControlPlane | Workstation,
+  source: AsyncIterable<Buffer>,
+  options: Options,
+): Promise<void> {
   const { namespace, nodePairs, copy } = options;
-  const { state, client, registry } = plane;
+  const { state, client, registry } = access;
   if (copy !== undefined) await requireCopyName(client, { original: namespace, copy });
-  return withTransit(plane, async (directory, beforeWrite) => {
+
+  const restore = async (directory: string, beforeWrite: WriteGuard) => {
     const contents = await readArchive(source, {
       directory,
       beforeWrite,
@@ -68,10 +77,11 @@ export async function restoreNamespace(plane: ControlPlane, source: AsyncIterabl
       selectBlobs: async (manifest) => sectionsOfImages(manifest, await savedImagesOf(directory, namespace).catch(() => [])),
     });
     await restoreExtracted({ ...options, ...contents, client, registry, state, directory });
-  });
+  };
+  return 'saved' in access ? withTransit(access, restore) : withTemporaryTransit(restore);
 }
 
-type Restore = ExtractedBackup & Options & Pick<ControlPlane, 'registry'>;
+type Restore = ExtractedBackup & Options & Pick<Workstation, 'registry'>;
 
 async function restoreExtracted(restore: Restore): Promise<void> {
   const { namespace, notes, reporter, copy } = restore;

@@ -116,14 +116,17 @@ test('a CSI volume is provisioned, attached and mounted, moves with its pod, and
   const file = join(cluster.stateDir, 'csi.backup');
   const created = await cluster.flotilla('backup create', file);
   const [, namespace] = /Copied volume (\S+)\/box from node-2/.exec(created.stderr) ?? assert.fail(created.stderr);
-  await kubectl('exec', 'writer', '--', 'sh', '-c', 'echo damaged | tee /data/log /data/newer');
-  await kubectl('delete', 'pod', 'writer');
-  const restored = await cluster.flotilla('backup restore', file, `--namespace=${namespace}`, '--overwrite=box');
-  assert.equal(restored.code, 0, restored.stderr);
-  await kubectl('wait', '--for=condition=Ready', 'pod/writer', '--timeout=60s');
-  await eventually('the pod has only the saved files', async () =>
-    assert.equal(await kubectl('exec', 'writer', '--', 'sh', '-c', 'cat /data/*'), 'node-1\nnode-2\nnode-2\n'),
-  );
+  // With a kubeconfig, the restore works as on a workstation, without the store.
+  for (const flags of [[], [`--kubeconfig=${cluster.kubeconfig}`]]) {
+    await kubectl('exec', 'writer', '--', 'sh', '-c', 'echo damaged | tee /data/log /data/newer');
+    await kubectl('delete', 'pod', 'writer');
+    const restored = await cluster.flotilla('backup restore', file, `--namespace=${namespace}`, '--overwrite=box', ...flags);
+    assert.equal(restored.code, 0, restored.stderr);
+    await kubectl('wait', '--for=condition=Ready', 'pod/writer', '--timeout=60s');
+    await eventually('the pod has only the saved files', async () =>
+      assert.equal(await kubectl('exec', 'writer', '--', 'sh', '-c', 'cat /data/*'), 'node-1\nnode-2\nnode-2\n'),
+    );
+  }
 
   await kubectl('delete', 'pod', 'writer');
   await eventually('nothing stays attached', async () => assert.equal(await attached(), ''));

@@ -36,7 +36,7 @@ export async function requireCopyName(client: ApiClient, { original, copy }: Nam
 
 /** @param chosen what a restore of the original would create, in order */
 export function planCopy(
-  backup: BackupOutline & { readonly reporter: Reporter },
+  backup: BackupOutline & { readonly reporter: Reporter; readonly clusterFlag?: string },
   chosen: readonly Persisted[],
   names: Names,
   report: NamespaceReport,
@@ -59,18 +59,18 @@ export function planCopy(
     if (volume !== undefined) volumes.set(claim.spec.volumeName ?? '', volume);
     return claim;
   });
-  return { ...outline, objects, volumes, advice: adviceFor(kept, names) };
+  return { ...outline, objects, volumes, advice: adviceFor(kept, names, backup.clusterFlag) };
 }
 
-function adviceFor(objects: readonly Persisted[], { original, copy }: Names): readonly string[] {
+function adviceFor(objects: readonly Persisted[], { original, copy }: Names, clusterFlag = ''): readonly string[] {
   const commands = objects.filter(hasPods).flatMap((workload) => startCommand(workload, copy) ?? []);
   const referring = objectsNamingServices(objects, original).map(titleOf).join(', ');
   return [
-    `The restore starts no pod in ${copy}, because it has the Secrets of ${original}. First replace those that reach the outside, such as a mail or payment service: flotilla deploy -n ${copy} --set SECRET:KEY=VALUE`,
+    `The restore starts no pod in ${copy}, because it has the Secrets of ${original}. First replace those that reach the outside, such as a mail or payment service: flotilla deploy -n ${copy} --set SECRET:KEY=VALUE${clusterFlag}`,
     ...(referring === ''
       ? []
       : [`These name a Service in ${original}, so the copy would use the original's until you change them: ${referring}`]),
-    ...(commands.length === 0 ? [] : [['To start a part:', ...commands].join('\n  ')]),
+    ...(commands.length === 0 ? [] : [['To start a part:', ...commands.map((command) => command + clusterFlag)].join('\n  ')]),
   ];
 }
 

@@ -32,6 +32,10 @@ export class Tools {
     this.#connection = await loadKubeconfig(this.#kubeconfig);
   }
 
+  get kubeconfig(): string {
+    return this.#kubeconfig;
+  }
+
   async stop(): Promise<void> {
     await Promise.all(this.#clients.map((client) => client.close()));
     this.#child.stdin.end();
