@@ -1,9 +1,11 @@
 // @test tier=all cluster=large process=compose timeout=60m
 // @test reads=packages/docs/try/compose.md,packages/docs/reference/api.md,packages/docs/applications/first-*.md
+// @test reads=packages/docs/operate/automation.md
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { pushImage } from '@flotilla/images/testing';
 import { eventually, fileRequires, releaseRun, requires, systemChanges } from '@flotilla/testing';
 import { checkout } from '../harness/checkout.js';
 import { output } from '../harness/command.js';
@@ -12,6 +14,7 @@ import { assertDailyCommands } from '../harness/daily-commands.js';
 import { firstApplication, firstManifests, writeFirstApplication, writeFirstManifests } from '../harness/first-application.js';
 import { kubectlBinaries } from '../harness/kubectl.js';
 import { docsBlock } from '../harness/readme.js';
+import { assertNamespaceCopy, assertReleaseFromCi } from '../harness/release-from-ci.js';
 import { composeHosts } from '../harness/requirements.js';
 import { WhyRule } from '../harness/why-rule.js';
 
@@ -36,6 +39,12 @@ describe('docker compose up', () => {
     output(kubectlBinaries().at(-1)!.path, ['--kubeconfig', kubeconfig(), ...args], { timeoutMs: 150_000 });
   const flotilla = (...args: string[]): Promise<string> => compose('exec', '-T', 'control-plane-1', 'flotilla', ...args);
   const write = (file: string, text: string): void => project.write(file, text);
+  /** Runs commands in a new directory of the project, as an administrator who has built Flotilla. */
+  const inDirectory = (name: string) => (script: string) =>
+    project.shell(
+      `export KUBECONFIG=$PWD/kubeconfig PATH=$1/scripts:$PATH; mkdir -p ${name}; cd ${name}; exec 2>&1; ${script}`,
+      checkout,
+    );
   /** The engine is shared, and also has the volumes of other projects. */
   const ownVolumes = async (prefix: string): Promise<string[]> => {
     const { name } = JSON.parse(await compose('config', '--format=json'));
@@ -218,8 +227,29 @@ describe('docker compose up', () => {
     assert.match(await onWorkstation(firstApplication('admin-external.conf')), /http:\/\/shop\.localhost:30081/);
     assert.equal(await project.shell(firstApplication('curl --fail')), firstApplication('<h1>'));
 
-    const environment = 'export KUBECONFIG=$PWD/kubeconfig PATH=$1/scripts:$PATH; cd shop';
-    await assertDailyCommands((script) => project.shell(`${environment}; ${script}`, checkout), 'web');
+    await assertDailyCommands(inDirectory('shop'), 'web');
+  });
+
+  test('a workstation releases as the CI user, and copies that namespace', requires(releaseRun), async (t) => {
+    const sh = inDirectory('ci');
+    await compose('up', '-d', '--wait', '--no-deps', 'registry');
+    t.after(async () => {
+      await compose('rm', '--stop', '--force', 'registry');
+      await kubectl('delete', 'namespace', 'site', 'staging', 'second', '--ignore-not-found');
+    });
+    await eventually('the registry responds', () => output('curl', ['-fsS', 'http://127.0.0.1:5001/v2/']));
+    await assertReleaseFromCi(sh, {
+      push: (name, image) => pushImage('http://127.0.0.1:5001', name, image),
+      registry: 'localhost:5001',
+      server: 'https://127.0.0.1:6443',
+      url: 'http://site.localhost:30081/',
+      urlNote: " (with Compose's default ports)",
+    });
+
+    await project.shell(manual('backup create'));
+    await assertNamespaceCopy(sh, 'staging', await project.shell(`exec 2>&1; ${manual('--as staging')}`));
+    const fromOutside = 'flotilla backup restore ../cluster.backup -n site --as second --kubeconfig ../kubeconfig';
+    await assertNamespaceCopy(sh, 'second', await sh(fromOutside));
   });
 
   test('no request fails after any one host has stopped', requires(releaseRun), async () => {

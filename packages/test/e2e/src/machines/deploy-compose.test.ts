@@ -1,4 +1,5 @@
 // @test tier=release cluster=large
+// @test reads=packages/docs/operate/automation.md,packages/docs/operate/backup.md
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -19,10 +20,12 @@ import { assertDailyCommands } from '../harness/daily-commands.js';
 import { DockerEngine } from '../harness/docker-engine.js';
 import { TestMachines } from '../harness/machines.js';
 import { postgresLayer, pushPostgres } from '../harness/postgres-image.js';
+import { docsBlock } from '../harness/readme.js';
+import { assertNamespaceCopy, assertReleaseFromCi } from '../harness/release-from-ci.js';
 import { machineHosts } from '../harness/requirements.js';
 
 const docker = ['docker', 'docker-buildx', 'docker-compose', 'docker-registry', 'dockerd'];
-const programs = program(...docker, 'busybox', 'curl', 'pebble', 'pebble-challtestsrv', 'redis-cli');
+const programs = program(...docker, 'busybox', 'curl', 'pebble', 'pebble-challtestsrv', 'redis-cli', 'restic');
 const postgres = feature('PostgreSQL', () => existsSync('/usr/lib/postgresql'));
 const { after, before, test } = fileRequires(systemChanges, machineHosts, isolatedNetwork, programs, postgres);
 
@@ -212,4 +215,37 @@ test('a broken release is taken back, and fails no request', async (t) => {
 test('a user of one namespace opens a console and follows a log from the workstation', async () => {
   await assertDailyCommands(sh, 'db');
   assert.match(await sh("flotilla run -n shop deployment/web -- psql -tA -c 'select 6 * 7'"), /^42$/m);
+});
+
+test('that user changes a variable of a Compose service', async () => {
+  await sh('flotilla deploy --set web:GREETING=hello --kubeconfig ../ann.kubeconfig');
+  assert.equal(await sh('flotilla exec -n shop deployment/web -- env | grep GREETING'), 'GREETING=hello\n');
+});
+
+test('a user of one namespace releases from CI, changes a variable and runs a CronJob', async () => {
+  const address = machines.address('n1');
+  await assertReleaseFromCi(sh, {
+    push: (name, image) => pushImage(hub.url, name, image),
+    registry: hub.host,
+    server: `https://${machines.address('cp1')}:6443`,
+    url: 'http://site.test/',
+    curlFlags: `--resolve site.test:80:${address}`,
+  });
+});
+
+test('the workstation copies a namespace from a backup file', async () => {
+  await machines.output('cp1', 'flotilla', 'backup', 'create', join(folder, 'shop/cluster.backup'));
+  const restore = docsBlock('packages/docs/operate/backup.md', '--kubeconfig').replace('site.kubeconfig', '../kubeconfig');
+  await assertNamespaceCopy(sh, 'staging', await sh(restore));
+});
+
+test('the workstation copies a database from a repository', async () => {
+  writeFileSync(join(folder, 'password'), password);
+  const repository = `--repository ${folder}/repository --password-file ${folder}/password`;
+  await machines.output('cp1', 'sh', '-c', `flotilla backup create ${repository}`);
+  await sh(`flotilla backup restore latest -n shop --as rehearsal ${repository}`);
+
+  await sh('kubectl -n rehearsal scale deployment/db --replicas=1; kubectl -n rehearsal rollout status deployment/db');
+  const count = await sh("flotilla run -n rehearsal deployment/web -- psql -tA -c 'select count(*) from orders'");
+  assert.match(count, new RegExp(`^${lastOrder}$`, 'm'));
 });
