@@ -77,8 +77,10 @@ export async function apiText(path: string, call: RequestOptions = {}): Promise<
  * @throws ApiError
  */
 export async function fetchFromServer<T>(path: string, call: RequestOptions = {}): Promise<T> {
-  // The cast is unchecked: the caller declares the response type.
-  return parseJson(await (await request(path, call)).text()) as T;
+  // The casts are unchecked: the caller declares the response type.
+  const body = parseJson(await (await request(path, call)).text()) as { readonly items?: unknown } | null;
+  // An aggregated API that is written in Go sends an empty list as null.
+  return (body?.items === null ? { ...body, items: [] } : body) as T;
 }
 
 async function request(

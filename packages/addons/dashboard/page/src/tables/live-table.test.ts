@@ -3,6 +3,7 @@
 import '../testing/browser-globals.js';
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { fetchFromServer } from '../api/api.js';
 import type { Resource } from '../api/resources.js';
 import { LiveTable } from './live-table.js';
 
@@ -34,8 +35,12 @@ class FakeSocket {
 Object.assign(globalThis, { WebSocket: FakeSocket, requestAnimationFrame: () => 0 });
 
 /** Opens a view while the API has these pods, and closes it once the watch has started. */
-async function visit(t: TestContext, table: LiveTable, ...names: string[]): Promise<FakeSocket> {
-  t.mock.method(globalThis, 'fetch', async () => Response.json(tableOf(...names)));
+function visit(t: TestContext, table: LiveTable, ...names: string[]): Promise<FakeSocket> {
+  return visitWith(t, table, tableOf(...names));
+}
+
+async function visitWith(t: TestContext, table: LiveTable, response: object): Promise<FakeSocket> {
+  t.mock.method(globalThis, 'fetch', async () => Response.json(response));
   const watch = new Promise<FakeSocket>((resolve) => Object.assign(FakeSocket, { opened: resolve }));
   return watch.finally(table.use());
 }
@@ -75,4 +80,32 @@ test('a pod that has stopped crashing becomes Running without an event', async (
   assert.deepEqual(table.rows.get('web')?.cells, ['Crashing']);
   t.mock.timers.tick(60_000);
   assert.deepEqual(table.rows.get('web')?.cells, ['Running']);
+});
+
+test('a list that is sent as null is empty, in a Table, a watch event and a plain list', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const table = new LiveTable(pods, '');
+  const socket = await visitWith(t, table, { ...tableOf(), rows: null });
+  assert.deepEqual([table.loaded.value, table.error.value, table.rows.size], [true, undefined, 0]);
+
+  const send = (type: string, rows: unknown) => socket.onmessage({ data: JSON.stringify({ type, object: { rows } }) });
+  send('BOOKMARK', null);
+  send('ADDED', [{ cells: null, object: { metadata: { uid: 'web' } } }]);
+  assert.deepEqual(table.rows.get('web')?.cells, []);
+
+  t.mock.method(globalThis, 'fetch', async () => Response.json({ items: null }));
+  assert.deepEqual(await fetchFromServer('/k8s/apis/metrics.k8s.io/v1beta1/pods'), { items: [] });
+});
+
+test('a kind without Tables and UIDs is followed by its watch', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const table = new LiveTable(pods, '');
+  const named = (name: string) => ({ metadata: { name } });
+  const socket = await visitWith(t, table, { items: [named('gone'), named('kept')] });
+  socket.onmessage({ data: JSON.stringify({ type: 'DELETED', object: named('gone') }) });
+  socket.onmessage({ data: JSON.stringify({ type: 'ADDED', object: named('new') }) });
+  assert.deepEqual(
+    [...table.rows.values()].flatMap(({ cells }) => cells),
+    ['kept', 'new'],
+  );
 });

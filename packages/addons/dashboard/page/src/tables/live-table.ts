@@ -4,8 +4,8 @@ import { signal } from '@preact/signals';
 import { ApiError, socket } from '../api/api.js';
 import { apiPath, isPods, type Resource } from '../api/resources.js';
 import { withCrashStatus } from './crash-status.js';
-import { readTable } from './table-pages.js';
-import type { Column, Row, ShownTable, TableEvent } from './table-rows.js';
+import { eventTable, readTable, type TableEvent } from './table-pages.js';
+import type { Column, Row, ShownTable, Table } from './table-rows.js';
 
 const retryMs = { first: 500, last: 15_000 } as const;
 /** A table stays live for this long after its last view has closed, so that going back to a long list does not load it again. */
@@ -138,21 +138,22 @@ export class LiveTable implements ShownTable {
         if (event.type === 'ERROR') {
           reject(new ApiError(event.object.code ?? 500, event.object.message ?? 'the watch has ended'));
           opened.close();
-        } else this.#apply(event);
+        } else this.#apply(event.type, eventTable(event.object));
       };
       opened.onclose = () => resolve();
     });
   }
 
-  #apply({ type, object }: TableEvent): void {
-    this.columns = object.columnDefinitions ?? this.columns;
-    for (const row of object.rows) {
-      const { uid, resourceVersion } = row.object.metadata;
-      if (resourceVersion !== undefined) this.#revision = resourceVersion;
-      if (type === 'DELETED') this.rows.delete(uid);
-      else if (type !== 'BOOKMARK') this.#set({ ...row, receivedMs: Date.now() });
+  #apply(type: TableEvent['type'], { metadata, columnDefinitions, rows }: Table): void {
+    this.columns = columnDefinitions ?? this.columns;
+    this.#revision = rows.at(-1)?.object.metadata.resourceVersion ?? metadata?.resourceVersion ?? this.#revision;
+    if (type === 'BOOKMARK') return;
+
+    for (const row of rows) {
+      if (type === 'DELETED') this.rows.delete(row.object.metadata.uid);
+      else this.#set(row);
     }
-    if (type !== 'BOOKMARK') this.#changed();
+    this.#changed();
   }
 
   #set(received: Row): void {

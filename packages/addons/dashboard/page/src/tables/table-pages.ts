@@ -1,26 +1,50 @@
 import { fetchFromServer, type ObjectMeta } from '../api/api.js';
 import { apiPath, isPods, type Resource } from '../api/resources.js';
 import { mayBeCrashing } from './crash-status.js';
-import type { Table } from './table-rows.js';
+import type { Row, Table } from './table-rows.js';
 
 /** A small first page renders quickly; large later pages need few requests. */
 const pageRows = { first: 200, next: 2_000 } as const;
 const accept = 'application/json;as=Table;v=v1;g=meta.k8s.io,application/json';
 
-/** The response of an aggregated API that prints no Tables. */
-interface PlainList extends Pick<Table, 'metadata'> {
-  readonly items?: readonly { readonly metadata: ObjectMeta }[] | null;
+/** A server that is written in Go sends an empty list as null. */
+interface SentTable extends Omit<Table, 'rows'> {
+  readonly rows: readonly (Omit<Row, 'cells'> & { readonly cells: Row['cells'] | null })[] | null;
 }
 
-function asTable(response: Table | PlainList): Table {
-  const receivedMs = Date.now();
-  if ('rows' in response) return { ...response, rows: response.rows.map((row) => ({ ...row, receivedMs })) };
+interface PlainObject {
+  readonly metadata: ObjectMeta;
+}
 
-  const rows = (response.items ?? []).map(({ metadata }) => ({
-    cells: [metadata.name],
-    object: { metadata: { ...metadata, uid: metadata.uid || `${metadata.namespace}/${metadata.name}` } },
-  }));
-  return { ...response, columnDefinitions: [{ name: 'Name', type: 'string', priority: 0 }], rows };
+/** The response of an aggregated API that prints no Tables. */
+interface PlainList extends Pick<Table, 'metadata'> {
+  readonly items?: readonly PlainObject[];
+}
+
+export type TableEvent =
+  | { readonly type: 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK'; readonly object: SentTable | PlainObject }
+  | { readonly type: 'ERROR'; readonly object: { readonly code?: number; readonly message?: string } };
+
+function asTable(response: SentTable | PlainList): Table {
+  if (!('rows' in response)) {
+    const rows = (response.items ?? []).map(({ metadata }) => ({ cells: [metadata.name], object: { metadata } }));
+    return asTable({ ...response, columnDefinitions: [{ name: 'Name', type: 'string', priority: 0 }], rows });
+  }
+
+  const receivedMs = Date.now();
+  const rows = (response.rows ?? []).map(({ cells, object }) => ({ cells: cells ?? [], object: withUid(object), receivedMs }));
+  return { ...response, rows };
+}
+
+/** Rows are kept by UID, which the objects of an aggregated API may lack. */
+function withUid(object: Row['object']): Row['object'] {
+  const { metadata } = object;
+  return metadata.uid ? object : { ...object, metadata: { ...metadata, uid: `${metadata.namespace}/${metadata.name}` } };
+}
+
+/** The object of a watch event as a Table. */
+export function eventTable(object: SentTable | PlainObject): Table {
+  return asTable('rows' in object ? object : { items: [object] });
 }
 
 /**
@@ -45,7 +69,7 @@ export async function readTable(
     if (next !== '') query.set('continue', next);
     if (needsObjects) query.set('includeObject', 'Object');
     const page = asTable(
-      await fetchFromServer<Table | PlainList>(`/k8s${apiPath(resource, namespace)}?${query}`, { accept, signal }),
+      await fetchFromServer<SentTable | PlainList>(`/k8s${apiPath(resource, namespace)}?${query}`, { accept, signal }),
     );
 
     // Whole pods make a list much larger, so request them only from the first page that has a recent restart.

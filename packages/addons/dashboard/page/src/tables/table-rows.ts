@@ -34,11 +34,6 @@ export interface ShownTable {
   readonly rows: ReadonlyMap<string, Row>;
 }
 
-export interface TableEvent {
-  readonly type: 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK' | 'ERROR';
-  readonly object: Table & { readonly code?: number; readonly message?: string };
-}
-
 /** The text of a cell; empty for a null or missing one. */
 export function cellText(cell: Row['cells'][number] | undefined): string {
   return cell === null || cell === undefined ? '' : String(cell);
