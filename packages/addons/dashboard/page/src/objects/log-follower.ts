@@ -8,12 +8,15 @@ export const tailLines = 500;
 /** How many lines the page keeps. A new connection asks for as many, so that it leaves no gap in them. */
 export const linesMax = 5_000;
 const retryMs = 2_000;
+/** The WebSocket close code with which the API server ends a log that it has sent whole. */
+const normalClosure = 1_000;
 
 export interface FollowOptions {
   readonly pods: Resource;
   /** Reads each container's previous run instead of following the current one. */
   readonly previous: boolean;
-  readonly add: (line: LogLine) => void;
+  /** @param replaced the beginning of this line, which was added when the log ended there */
+  readonly add: (line: LogLine, replaced?: LogLine) => void;
   /** Sets the current error in reading one source, or clears it. */
   readonly report: (source: string, error: string | undefined) => void;
 }
@@ -23,8 +26,8 @@ interface Source {
   socket?: WebSocket | undefined;
   /** The container ID of the last run that was read after it had ended. */
   finishedRun?: string | undefined;
-  /** The time of the newest line, up to which a new connection repeats what is already shown. */
-  newest: string;
+  /** The lines that have the newest time. A new connection repeats what is already shown, up to these. */
+  newest: LogLine[];
 }
 
 /** Follows the logs of one pod's containers, including those that start or restart later. */
@@ -67,8 +70,8 @@ class PodFollower {
   }
 
   #open({ name, state, lastState }: ContainerStatus): void {
-    const { previous, add } = this.#options;
-    const source = this.#sources.get(name) ?? { newest: '' };
+    const { previous } = this.#options;
+    const source = this.#sources.get(name) ?? { newest: [] };
     this.#sources.set(name, source);
 
     // While a container waits for its restart, its log is that of the last run.
@@ -80,16 +83,14 @@ class PodFollower {
 
     const query = new URLSearchParams({ container: name, timestamps: 'true', previous: String(previous) });
     const path = `${this.#path}/log?${query}`;
-    const opened = socket(`/k8s${path}&tailLines=${source.newest === '' ? tailLines : linesMax}&follow=${!previous}`);
+    const opened = socket(`/k8s${path}&tailLines=${source.newest.length === 0 ? tailLines : linesMax}&follow=${!previous}`);
     source.socket = opened;
 
-    const shownUpTo = source.newest;
+    const addIfNew = withoutRepeats(source, this.#options.add);
     const flush = readLines(opened, (text) => {
       const line = parseLogLine(this.#name, name, text);
-      if (line.time === '') return this.#report(name, line.text);
-      if (line.time <= shownUpTo) return;
-      if (line.time > source.newest) source.newest = line.time;
-      add(line);
+      if (line.time === '') this.#report(name, line.text);
+      else addIfNew(line);
     });
 
     let wasAccepted = false;
@@ -97,12 +98,16 @@ class PodFollower {
       wasAccepted = true;
       this.#report(name, undefined);
     };
-    opened.onclose = () => {
+    opened.onclose = ({ code }) => {
       source.socket = undefined;
       if (this.#stop.signal.aborted) return;
-      flush();
       if (!wasAccepted) return void this.#explainRejection(name, path);
-      source.finishedRun = endedRun;
+
+      // A lost connection may end within a line, which the next one then reads whole.
+      if (code === normalClosure) {
+        flush();
+        source.finishedRun = endedRun;
+      }
       this.#syncLater();
     };
   }
@@ -135,6 +140,24 @@ class PodFollower {
     clearTimeout(this.#retry);
     this.#retry = setTimeout(() => void this.#sync(), retryMs);
   }
+}
+
+/** @returns a function that takes the lines of one connection, and adds those that earlier connections have not shown */
+function withoutRepeats(source: Source, add: FollowOptions['add']): (line: LogLine) => void {
+  const repeated = [...source.newest];
+  const shownUpTo = repeated[0]?.time ?? '';
+  return (line) => {
+    if (line.time < shownUpTo) return;
+    const shown = line.time === shownUpTo ? repeated.shift() : undefined;
+    if (shown?.text === line.text) return;
+
+    const replaced = shown !== undefined && line.text.startsWith(shown.text) ? shown : undefined;
+    if (replaced !== undefined) source.newest = source.newest.filter((one) => one !== replaced);
+    const newestTime = source.newest[0]?.time ?? '';
+    if (line.time > newestTime) source.newest = [line];
+    else if (line.time === newestTime) source.newest.push(line);
+    add(line, replaced);
+  };
 }
 
 /** @returns a function that passes on a last line without a line break */

@@ -43,14 +43,16 @@ export function useLines(
     setLines([]);
     let waiting: LogLine[] = [];
     let frame = 0;
-    const add = (line: LogLine) => {
+    const replacedLines = new WeakSet<LogLine>();
+    const add = (line: LogLine, replaced?: LogLine) => {
+      if (replaced !== undefined) replacedLines.add(replaced);
       // A hidden tab gets no frames.
       if (waiting.push(line) > 2 * linesMax) waiting = waiting.slice(-linesMax);
       frame ||= requestAnimationFrame(() => {
         const next = waiting;
         waiting = [];
         frame = 0;
-        setLines((before) => byTime([...before, ...next]).slice(-linesMax));
+        setLines((before) => byTime([...before, ...next].filter((one) => !replacedLines.has(one))).slice(-linesMax));
       });
     };
 
