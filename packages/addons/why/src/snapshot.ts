@@ -147,7 +147,9 @@ export class Snapshot implements View {
   }
 
   filterLog(text: string): string {
-    return this.#options.filterLog?.(text) ?? text;
+    const filtered = this.#options.filterLog?.(text) ?? text;
+    // A report reads no Secret, but a password in a URL is known by its place.
+    return filtered.replace(/(:\/\/[^\s:/@]{0,256}:)[^\s/]{1,256}@/g, '$1***@');
   }
 
   listens({ metadata }: Persisted<Pod>, port: number): boolean | undefined {

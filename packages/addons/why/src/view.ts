@@ -36,7 +36,7 @@ export interface View {
    * @param isFresh whether to wait a moment for pods that have only just been deleted
    */
   endedLogs?(namespace: string, labelSelector: string, isFresh: boolean): readonly ContainerLog[] | undefined;
-  /** Applies the caller's filter to other output of a container, before it is shortened. */
+  /** Masks other output of a container as its log is masked, before it is shortened. */
   filterLog?(text: string): string;
   /** Whether the pod accepts TCP connections on the port. */
   listens(pod: Persisted<Pod>, port: number): boolean | undefined;

@@ -20,3 +20,13 @@ test('the byte limit does not cut off the end of a log with long lines', async (
 test("the caller's filter sees the log before it is split into lines", async () => {
   assert.deepEqual(await read(['key: a', 'b'], { filterLog: (text) => text.replace('a\nb', '***') }), ['key: ***']);
 });
+
+test("a password in a URL is masked in every log, after the caller's filter", async () => {
+  const log = ['cannot connect to postgres://shop:hun@ter22@db/shop or redis://:hunter22@cache', 'GET https://shop:8443/a@b'];
+  assert.deepEqual(await read(log), ['cannot connect to postgres://shop:***@db/shop or redis://:***@cache', log[1]]);
+  assert.deepEqual(await read(['pg://a:b@db'], { filterLog: (text) => text.replace('pg://a:b@db', '***') }), ['***']);
+});
+
+test('a report that hides output gets no log', async () => {
+  assert.equal(await read(['token=abc'], { hidesOutput: true }), undefined);
+});

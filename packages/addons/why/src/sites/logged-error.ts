@@ -31,12 +31,7 @@ export function loggedError(view: View, pods: readonly Persisted<Pod>[], sinceMs
 }
 
 function failuresIn(lines: readonly string[]): readonly Entry[] {
-  const failures = results.get(lines) ?? entriesOf(lines.map(withoutPasswords)).filter(isFailure);
+  const failures = results.get(lines) ?? entriesOf(lines).filter(isFailure);
   results.set(lines, failures);
   return failures;
-}
-
-/** A report reads no Secret, but a password in a URL is known by its place. */
-function withoutPasswords(line: string): string {
-  return line.replace(/(:\/\/[^\s:/@]{0,256}:)[^\s/]{1,256}@/g, '$1***@');
 }

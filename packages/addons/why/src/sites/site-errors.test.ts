@@ -81,11 +81,7 @@ for (const [title, figures, isProblem] of [
     assert.equal(problems([...site, traffic(figures)]).length, Number(isProblem)));
 
 test('a finding names the release, the error that the failing pod logs, and the way back', () => {
-  const failure = [
-    'Error: cannot connect to postgres://shop:hunter22@db/shop',
-    '    at connect (/app/db.js:1:1)',
-    'ERROR request failed',
-  ];
+  const failure = ['Error: cannot connect to postgres://db/shop', '    at connect (/app/db.js:1:1)', 'ERROR request failed'];
   const log: View['log'] = ({ metadata }) =>
     metadata.name === 'failing'
       ? [...failure, ...failure, 'TypeError: rare', ...Array(30).fill('INFO GET /up 200')]
@@ -96,7 +92,7 @@ test('a finding names the release, the error that the failing pod logs, and the 
   assert.deepEqual(found.evidence, [
     'Of 60 requests since 2026-01-01 09:59:00 UTC, 60 have failed.',
     'The last change before the errors is release 7 of shop, at 2026-01-01 09:58:50 UTC.',
-    'Pod failing logs: Error: cannot connect to postgres://shop:***@db/shop',
+    'Pod failing logs: Error: cannot connect to postgres://db/shop',
   ]);
   assert.equal(found.fix.command, 'flotilla deploy -n default --app=shop --rollback');
   assert.deepEqual(siteErrorsOf(view, deployment()), [found]);
