@@ -12,6 +12,7 @@ import type { ApiClient } from '@flotilla/client';
 import { signInNamespace } from '@flotilla/client/sign-in-link';
 import type { Step } from '@flotilla/machine';
 import { ConfigError } from '@flotilla/process';
+import type { PrivilegedKind } from './privileged-kinds.js';
 import { type Powers, powersOf } from './role-powers.js';
 
 export const enforceLabel = 'pod-security.kubernetes.io/enforce';
@@ -41,6 +42,7 @@ export async function planSafety(client: ApiClient, grant: Grant, notify: (text:
   const escapes: string[] = [];
   if (powers.liftsLimits)
     escapes.push(`The role ${role} can remove its namespace's Pod Security, or grant itself more. Choose a role such as admin.`);
+  else if (powers.privilegedKinds.length > 0) escapes.push(operatorEscape(role, powers.privilegedKinds));
   for (const namespace of namespaces) escapes.push(...(await escapesFrom(client, namespace, grant, powers)));
   if (escapes.length > 0)
     throw new ConfigError(
@@ -65,6 +67,14 @@ export async function planSafety(client: ApiClient, grant: Grant, notify: (text:
     });
   }
   return steps;
+}
+
+function operatorEscape(role: string, kinds: readonly PrivilegedKind[]): string {
+  const names = kinds.map(({ kind }) => kind);
+  const operators = [...new Set(kinds.flatMap(({ operators }) => operators))];
+  const addedBy = [...new Set(kinds.flatMap(({ addedBy }) => addedBy))];
+  const removal = `, or take them out of the built-in roles: kubectl delete clusterrole ${addedBy.join(' ')}`;
+  return `The role ${role} can write ${names.join(', ')}. An operator with an administrator's rights may do what such an object asks for (ServiceAccount ${operators.join(', ')}). Choose a role without these kinds${addedBy.length > 0 ? removal : '.'}`;
 }
 
 /** The ways out of a namespace that the level baseline would leave open, each with its fix. */
@@ -138,7 +148,8 @@ async function unconfinedAccounts(client: ApiClient, namespace: string, granted:
 
     const isOutside = !granted.includes(metadata.namespace ?? '');
     const roleNamespace = roleRef.kind === 'Role' ? metadata.namespace : undefined;
-    if (isOutside || (await powersOf(client, roleRef.name, roleNamespace)).liftsLimits)
+    const isConfined = ({ liftsLimits, privilegedKinds }: Powers) => !liftsLimits && privilegedKinds.length === 0;
+    if (isOutside || !isConfined(await powersOf(client, roleRef.name, roleNamespace)))
       for (const account of accounts) found.add(account);
   }
   return [...found];

@@ -17,11 +17,12 @@ export async function remainingAccess(
 ): Promise<readonly string[]> {
   if (namespaces.length === 0) return [];
   const powers = await powersOf(client, role);
-  if (!powers.getsTokens && !powers.bindsRoles) return [];
+  const hasPrivilegedKinds = powers.privilegedKinds.length > 0;
+  if (!powers.getsTokens && !powers.bindsRoles && !hasPrivilegedKinds) return [];
   const lines = ['The person may have created other access, which still works.'];
   const secrets = 'Replace the passwords and keys in all Secrets.';
-  if (namespaces.some((namespace) => namespace === '*' || systemNamespaces.includes(namespace)))
-    return [...lines, administrator, secrets];
+  const isSystemWide = namespaces.some((namespace) => namespace === '*' || systemNamespaces.includes(namespace));
+  if (isSystemWide || hasPrivilegedKinds) return [...lines, administrator, secrets];
   for (const namespace of namespaces)
     lines.push(`In namespace ${namespace}:`, ...(await inNamespace(client, namespace, powers)).map((line) => `  ${line}`));
   return lines;

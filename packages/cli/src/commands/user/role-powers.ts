@@ -1,5 +1,7 @@
-import { ignoreNotFound, resourceTypes } from '@flotilla/api';
+import { ignoreNotFound, type PolicyRule, resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
+import { isCustomGroup, type PrivilegedKind, privilegedKinds } from './privileged-kinds.js';
+import { allows, liftsLimits, listsAny, rbacGroup, writeVerbs } from './role-rules.js';
 
 /** What a role lets its user do that can lead to more access, or to access that outlasts the role. */
 export interface Powers {
@@ -11,19 +13,17 @@ export interface Powers {
   readonly writes: boolean;
   /** Whether the user can change the Pod Security label of a namespace, or get a role that can. */
   readonly liftsLimits: boolean;
+  /** The custom resources through which the user may get an administrator's rights. */
+  readonly privilegedKinds: readonly PrivilegedKind[];
 }
 
-const workloads = [
-  'pods',
-  'replicationcontrollers',
-  'deployments',
-  'replicasets',
-  'statefulsets',
-  'daemonsets',
-  'jobs',
-  'cronjobs',
-];
-const writes = ['create', 'update', 'patch'];
+/** The resources that run a process in a pod, by API group. */
+const workloads: Readonly<Record<string, readonly string[]>> = {
+  '': ['pods', 'pods/exec', 'pods/attach', 'pods/ephemeralcontainers', 'replicationcontrollers'],
+  apps: ['deployments', 'replicasets', 'statefulsets', 'daemonsets'],
+  batch: ['jobs', 'cronjobs'],
+};
+const everything: PolicyRule = { verbs: ['*'], apiGroups: ['*'], resources: ['*'] };
 
 /**
  * A role that does not exist is assumed to have allowed everything.
@@ -35,18 +35,23 @@ export async function powersOf(client: ApiClient, role: string, namespace?: stri
       ? client.resource(resourceTypes.clusterRoles).get(role)
       : client.resource(resourceTypes.roles).get(role, { namespace });
   const found = role === '' ? undefined : await read().catch(ignoreNotFound);
-  const hasAny = (granted: readonly string[] = [], wanted: readonly string[]) =>
-    granted.some((value) => value === '*' || wanted.includes(value));
-  const allows = (verbs: readonly string[], resources: readonly string[]) =>
-    !found || (found.rules ?? []).some((rule) => hasAny(rule.verbs, verbs) && hasAny(rule.resources, resources));
-  const runsPods = allows(writes, [...workloads, 'pods/exec', 'pods/attach', 'pods/ephemeralcontainers']);
-  const readsSecrets = runsPods || allows(['get', 'list', 'watch'], ['secrets']);
+  const rules = found ? (found.rules ?? []) : [everything];
+
+  const runsPods =
+    Object.entries(workloads).some(([group, resources]) => allows(rules, writeVerbs, group, resources)) ||
+    // A rule for all kinds of another project may include a workload.
+    rules.some((rule) => rule.apiGroups?.some((group) => isCustomGroup(group) && allows([rule], writeVerbs, group, ['*'])));
+  const readsSecrets = runsPods || allows(rules, ['get', 'list', 'watch'], '', ['secrets']);
   return {
     runsPods,
     readsSecrets,
-    getsTokens: readsSecrets || allows(['create'], ['serviceaccounts/token']) || allows(['impersonate'], ['serviceaccounts']),
-    bindsRoles: allows(writes, ['rolebindings', 'clusterrolebindings']),
-    writes: !found || (found.rules ?? []).some((rule) => hasAny(rule.verbs, writes)),
-    liftsLimits: allows(['update', 'patch'], ['namespaces']) || allows(['bind', 'escalate'], ['roles', 'clusterroles']),
+    getsTokens:
+      readsSecrets ||
+      allows(rules, ['create'], '', ['serviceaccounts/token']) ||
+      allows(rules, ['impersonate'], '', ['serviceaccounts']),
+    bindsRoles: allows(rules, writeVerbs, rbacGroup, ['rolebindings', 'clusterrolebindings']),
+    writes: rules.some(({ verbs }) => listsAny(verbs, writeVerbs)),
+    liftsLimits: liftsLimits(rules),
+    privilegedKinds: await privilegedKinds(client, rules),
   };
 }

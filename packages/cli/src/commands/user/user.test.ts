@@ -119,3 +119,70 @@ test('a revocation names the access that the role let its user create', async (t
   assert.match(await report('admin'), /RoleBindings for other identities: friend\./);
   assert.match(await report('edit', '*'), /certs rotate-ca/);
 });
+
+test('a rule counts only in its API groups, and for each subresource that it matches', async (t) => {
+  const { apply, create } = await start(t);
+  const levelAfter = async (group: string, resource: string) => {
+    const rules = [{ apiGroups: [group], resources: [resource], verbs: ['*'] }];
+    await apply(`${rbac}/v1`, 'ClusterRole', { name: 'custom' }, { rules });
+    return create('custom');
+  };
+  assert.equal(await levelAfter('networking.k8s.io', '*'), undefined);
+  assert.equal(await levelAfter('', '*/exec'), 'baseline');
+  for (const group of ['', rbac]) await assert.rejects(levelAfter(group, '*'), /can remove its namespace's Pod Security/);
+});
+
+/** A cluster with one custom resource, which the role `author` can write. */
+async function startWithKind(t: TestContext, group: string, scope = 'Namespaced') {
+  const cluster = await start(t);
+  const { apply, bind } = cluster;
+  const versions = [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: { type: 'object' } } }];
+  const spec = { group, scope, versions, names: { kind: 'Sync', plural: 'syncs' } };
+  const annotations = { 'api-approved.kubernetes.io': 'unapproved' };
+  await apply('apiextensions.k8s.io/v1', 'CustomResourceDefinition', { name: `syncs.${group}`, annotations }, { spec });
+  const rules = [{ apiGroups: [group], resources: ['*'], verbs: ['*'] }];
+  const labels = { [`${rbac}/aggregate-to-edit`]: 'true' };
+  await apply(`${rbac}/v1`, 'ClusterRole', { name: 'sync-edit', labels }, { rules });
+  await apply(`${rbac}/v1`, 'ClusterRole', { name: 'author' }, { rules });
+  await apply(`${rbac}/v1`, 'ClusterRole', { name: 'syncer' }, { rules: [{ ...rules[0], resources: ['syncs'] }] });
+  const grant = (role: string, name: string, namespace = 'ops') =>
+    bind(undefined, role, { kind: 'ServiceAccount', name, namespace });
+  return { ...cluster, grant };
+}
+
+test('a role is refused if it can write a kind whose operator is an administrator', async (t) => {
+  const { client, create, bind, grant } = await startWithKind(t, 'sync.example.com');
+  await grant('syncer', 'sync');
+  await bind(undefined, 'owner', { kind: 'User', name: 'system:serviceaccount:ops:sync' });
+  await assert.rejects(
+    create('author'),
+    /:\n {2}The role author can write Sync\..*ServiceAccount ops\/sync\).*clusterrole sync-edit\nIf/,
+  );
+  assert.equal(await create(), 'baseline');
+  await assert.rejects(create('syncer'), /can write Sync/);
+  assert.match((await remainingAccess(client, { role: 'syncer', namespaces: ['team'] })).join(), /certs rotate-ca/);
+
+  await bind('team', 'author', deployer);
+  await assert.rejects(create(), /reach outside it: deployer\./);
+});
+
+test("a program that may do everything is taken for a kind's operator, until another one's role names the kind", async (t) => {
+  const { create, grant } = await startWithKind(t, 'sync.example.com');
+  await grant('owner', 'boss', 'flotilla-users');
+  assert.equal(await create('author'), 'baseline');
+  await grant('owner', 'anything');
+  await assert.rejects(create('author'), /ServiceAccount ops\/anything\)/);
+  await grant('syncer', 'sync');
+  assert.equal(await create('author'), 'baseline');
+});
+
+test("Kubernetes' own kinds, and those outside of namespaces, are no obstacle", async (t) => {
+  for (const [group, scope] of [
+    ['gateway.networking.k8s.io', 'Namespaced'],
+    ['sync.example.com', 'Cluster'],
+  ] as const) {
+    const { create, grant } = await startWithKind(t, group, scope);
+    await grant('owner', 'anything');
+    await assert.doesNotReject(create('author'), group);
+  }
+});

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileRequires, program, requires } from '@flotilla/testing';
+import { eventually, fileRequires, program, requires } from '@flotilla/testing';
 import type { TestCluster } from '../harness/cluster.js';
 import { output, run } from '../harness/command.js';
 import { recentKubectl } from '../harness/requirements.js';
@@ -116,10 +116,19 @@ describe('third-party Kubernetes tools', () => {
     assert.match(await build('2'), /^configmap\/conf-\w+ created\nconfigmap\/conf-\w+ pruned\n$/);
   });
 
-  test('flux passes its pre-check, and its manifests are accepted', requires(program('flux')), async () => {
+  test('flux is installed, and then edit is refused until it is without its kinds', requires(program('flux')), async () => {
     await output('flux', ['check', '--pre'], { env });
     const stdin = await output('flux', ['install', '--export'], { env });
     const applied = await cluster.kubectl(['apply', '--server-side', '-f', '-'], { stdin });
     assert.match(applied, /customresourcedefinition\S+\/kustomizations\.kustomize\.toolkit\.fluxcd\.io serverside-applied/);
+
+    const createUser = () => cluster.flotilla('user create', 'flux', '--role=edit', '--namespace=kubernetes-tools', '--dry-run');
+    const fix = await eventually("edit has Flux's kinds", async () => {
+      const { stderr } = await createUser();
+      assert.match(stderr, /can write .*Kustomization.*flux-system\/kustomize-controller/);
+      return /kubectl (delete clusterrole .*)/.exec(stderr)?.[1] ?? '';
+    });
+    await cluster.kubectl(fix.split(' '));
+    await eventually('the user is accepted', async () => assert.match((await createUser()).stdout, /baseline/));
   });
 });

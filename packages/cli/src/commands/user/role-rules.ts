@@ -1,0 +1,32 @@
+import type { PolicyRule } from '@flotilla/api';
+
+export const writeVerbs: readonly string[] = ['create', 'update', 'patch'];
+export const rbacGroup = 'rbac.authorization.k8s.io';
+
+export function listsAny(granted: readonly string[] | undefined, wanted: readonly string[]): boolean {
+  return (granted ?? []).some((entry) => entry === '*' || wanted.includes(entry));
+}
+
+/**
+ * Whether RBAC allows one of the verbs on some object of one of the resources.
+ * @param resources of the API group, such as `pods` or `pods/exec`
+ */
+export function allows(
+  rules: readonly PolicyRule[],
+  verbs: readonly string[],
+  group: string,
+  resources: readonly string[],
+): boolean {
+  const entries = resources.flatMap((resource) => [resource, resource.replace(/^[^/]+\//, '*/')]);
+  return rules.some(
+    (rule) => listsAny(rule.verbs, verbs) && listsAny(rule.apiGroups, [group]) && listsAny(rule.resources, entries),
+  );
+}
+
+/** Whether the rules allow changing the Pod Security label of a namespace, or getting a role that does. */
+export function liftsLimits(rules: readonly PolicyRule[]): boolean {
+  return (
+    allows(rules, ['update', 'patch'], '', ['namespaces']) ||
+    allows(rules, ['bind', 'escalate'], rbacGroup, ['roles', 'clusterroles'])
+  );
+}
