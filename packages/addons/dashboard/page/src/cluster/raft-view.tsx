@@ -29,7 +29,7 @@ export function RaftView() {
         const news = changes(before, now).map((text) => `${time} ${text}`);
         before = now;
         setMembers(now);
-        if (news.length > 0) setSaid((lines) => [...news, ...lines].slice(0, eventsMax));
+        if (news.length > 0) setSaid((lines) => [...news.toReversed(), ...lines].slice(0, eventsMax));
         setError(undefined);
       } catch (failure) {
         setError((failure as Error).message);
@@ -49,7 +49,8 @@ export function RaftView() {
       <h1>Raft</h1>
       <p class="quiet">
         The store's members agree on one log. The leader of a term appends entries, and an entry is committed once a majority has
-        it. Kill the leader on the overview's map, or with "flotilla lab kill", to see an election.
+        it. Kill the leader on the overview's map, or with "flotilla lab kill", to see an election. Each box is one of the last
+        entries: solid if it is committed, tinted if it is only written, and empty if the member lacks it.
       </p>
       {error !== undefined && <p class="problem">{error}</p>}
       {members.map(({ address, name = address, state }) => (
@@ -68,7 +69,7 @@ export function RaftView() {
           )}
         </article>
       ))}
-      <h2>Events</h2>
+      <h2>Events, newest first</h2>
       {said.length === 0 && <p class="quiet">No elections since this view was opened.</p>}
       <div class="news" role="log">
         {said.map((line) => (
