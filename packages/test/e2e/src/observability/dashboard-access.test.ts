@@ -77,6 +77,26 @@ test('a refused token gets a message, and the deep link stays', async (t) => {
   assert.match(guest.page.url(), /\/pods\?ns=access$/);
 });
 
+test('a token that was copied before Sign out is refused in another browser', requires(releaseRun), async (t) => {
+  const [owner, other] = [await stranger(t), await stranger(t)];
+  await owner.page.goto(await user.newLink());
+  await owner.button('Sign out').waitFor();
+  const token = String(await owner.page.evaluate('localStorage.getItem("flotilla-token")'));
+  await owner.button('Sign out').click();
+  await owner.page.getByLabel('Token').waitFor();
+  // The API server remembers a revoked token for some seconds.
+  const headers = { authorization: `Bearer ${token}` };
+  await eventually(
+    'the session has ended',
+    async () => (await fetch(new URL('/k8s/api', page.url()), { headers })).status === 401,
+  );
+
+  await other.open('/list/core/v1/secrets');
+  await submit(other, token);
+  await other.sees('does not accept this token');
+  assert.match(other.page.url(), /\/secrets$/);
+});
+
 test('the editor of one namespace lands in it, and can use search, Changes and History', async (t) => {
   const editor = await stranger(t);
   await kubectl('create', 'ingress', 'shop', '--rule=access.localhost/*=missing:80');
@@ -119,18 +139,27 @@ test('a user whose namespaces are unknown types one, and can list and search in 
   await typist.page.getByRole('option', { name: 'ConfigMap typed access' }).waitFor();
 });
 
-test('a viewer of all namespaces can use Changes, and is told why there is no terminal', requires(releaseRun), async (t) => {
-  const viewer = await stranger(t);
-  await user.runPod('shell', { app: 'sleep 3600' });
-  await viewer.open('/changes');
-  await submit(viewer, await tokenOf('viewer', 'view', 'clusterrolebinding'));
-  t.after(() => kubectl('delete', 'clusterrolebinding', 'viewer'));
-  await viewer.sees('new Pod access/shell');
-  await viewer.sees(/^\d+ kinds that you may not read$/);
+test(
+  'a viewer of all namespaces can use Changes and History, and is told why there is no terminal',
+  requires(releaseRun),
+  async (t) => {
+    const viewer = await stranger(t);
+    await user.runPod('shell', { app: 'sleep 3600' });
+    await viewer.open('/changes');
+    await submit(viewer, await tokenOf('viewer', 'view', 'clusterrolebinding'));
+    t.after(() => kubectl('delete', 'clusterrolebinding', 'viewer'));
+    await viewer.sees('new Pod access/shell');
+    await viewer.sees(/^\d+ kinds that you may not read$/);
+    await viewer.link('ConfigMaps').click();
+    await viewer.button('History').click();
+    await viewer.sees(/^As of /);
+    await viewer.page.getByRole('status').getByText(/^\d+$/).waitFor();
+    assert.deepEqual(await viewer.page.locator('.problem').allTextContents(), []);
 
-  await viewer.open('/object/core/v1/pods/access/shell?tab=terminal');
-  await viewer.sees('Your account cannot open a terminal in namespace access');
-});
+    await viewer.open('/object/core/v1/pods/access/shell?tab=terminal');
+    await viewer.sees('Your account cannot open a terminal in namespace access');
+  },
+);
 
 test(
   "a terminal opens in the pod's default container, reconnects, and says why it cannot open",
@@ -176,4 +205,16 @@ test('the way back is named before a fault cuts the dashboard off, and after it'
     await user.cluster.flotilla('lab undo');
     await user.cluster.allHealthy();
   }
+});
+
+test('the map names the way back before it stops the load balancer or the dashboard', requires(releaseRun), async () => {
+  await user.open('/');
+  for (const lifeline of ['loadbalancer', 'dashboard']) {
+    const { name } = await user.cluster.process(({ component }) => component === lifeline);
+    await page.getByRole('button', { name: `(${name}, healthy)` }).click();
+    const question = page.waitForEvent('dialog').then((dialog) => dialog.dismiss().then(() => dialog.message()));
+    await user.button(`Stop ${name}`).click();
+    assert.match(await question, /flotilla lab undo/);
+  }
+  assert.equal(await user.button('Undo all faults').isDisabled(), true);
 });

@@ -96,6 +96,37 @@ test('Events are in the order of time, their ages move, and a phone shows each w
   await kubectl('delete', 'namespace', 'claims-events', '--wait=false');
 });
 
+test('a click on Age sorts pods by time, and the ages of Jobs move', requires(releaseRun), async () => {
+  // A pod's time of creation cannot be set, so the rows are put into the API's response.
+  const rows = Object.entries({ '11m': 660, '19s': 19, '4m10s': 250, '6s': 6 }).map(([age, seconds]) => {
+    const creationTimestamp = new Date(Date.now() - seconds * 1_000).toISOString();
+    const metadata = { name: `aged-${age}`, uid: age, namespace: 'claims', creationTimestamp };
+    return { cells: [metadata.name, '1/1', 'Running', '0', age], object: { metadata } };
+  });
+  await page.route(
+    /\/k8s\/api\/v1\/namespaces\/claims\/pods\?/,
+    async (route) => route.fulfill({ json: { ...(await (await route.fetch()).json()), rows } }),
+    { times: 1 },
+  );
+  await user.open('/list/core/v1/pods?ns=claims&q=aged');
+  const youngestFirst = ['aged-6s', 'aged-19s', 'aged-4m10s', 'aged-11m'];
+  for (const order of [youngestFirst, youngestFirst.toReversed()]) {
+    await user.button('Age').click();
+    await eventually('the pods are sorted', async () => assert.deepEqual(await names(), order));
+  }
+
+  await kubectl('create', 'job', 'waiting', '--image=none');
+  await kubectl('patch', 'job', 'waiting', '-p', '{"spec":{"suspend":true}}');
+  await user.open('/list/batch/v1/jobs?ns=claims');
+  const age = page
+    .getByRole('row', { name: /^waiting Suspended/ })
+    .getByRole('cell')
+    .last();
+  const first = await age.textContent();
+  assert.match(first ?? '', /^\d+s$/);
+  await eventually('the age moves', async () => assert.notEqual(await age.textContent(), first));
+});
+
 test("a Service's summary follows its pods, and a filter selects labels exactly", async () => {
   const run = (name: string, app: string) =>
     kubectl('run', name, '--image=none', `--labels=app=${app}`, '--overrides={"spec":{"schedulerName":"none"}}');
@@ -173,16 +204,29 @@ test("a phone shows a pod's name with its memory, and stopped metrics get a noti
     assert.equal(await memory.count(), 0);
     await user.link('Overview').click();
     await user.sees('CPU and memory are unknown');
+    await user.open('/object/core/v1/services/kube-system/metrics-server');
+    await page.getByText('Start the metrics processes').waitFor({ timeout: 120_000 });
+    assert.equal(await page.getByText('add a selector').count(), 0);
   } finally {
     await user.cluster.flotilla('start', name);
   }
 });
 
-test('the times of Raft events are local', requires(releaseRun), async () => {
+test('Raft events have local times, and the newest comes first', requires(releaseRun), async () => {
   let term = 0;
-  const members = () => [{ address: 'a', state: { id: '1', role: 'leader', term: ++term, log: {}, match: {} } }];
+  const members = () => [{ address: 'a', state: { id: '1', role: 'leader', term: ++term, votedFor: '1', log: {}, match: {} } }];
   await page.route('**/raft/members', (route) => route.fulfill({ json: members() }));
   await page.clock.setFixedTime(12 * hourMs);
   await user.open('/raft');
   await user.sees(/^17:30:00\.0 a is leader/);
+  assert.match(await page.getByRole('log').innerText(), /^\S+ a is leader in term (\d+)\n\S+ a voted for a in term \1\b/);
+});
+
+test("on a phone, the top bar's buttons share one line", requires(releaseRun), async (t) => {
+  await user.open('/create');
+  await page.setViewportSize(phone);
+  t.after(() => page.setViewportSize(desktop));
+  await user.button('Menu').waitFor();
+  const [first, last] = await Promise.all(['Menu', 'Sign out'].map((name) => user.button(name).boundingBox()));
+  assert.equal(last?.y, first?.y);
 });

@@ -1,8 +1,8 @@
 // @test tier=all cluster=small process=dashboard
 
 import assert from 'node:assert/strict';
-import { fileRequires } from '@flotilla/testing';
-import type { Page } from 'playwright-core';
+import { fileRequires, releaseRun, requires } from '@flotilla/testing';
+import type { Dialog, Page } from 'playwright-core';
 import { dashboardRequirements, Visitor } from '../harness/dashboard.js';
 
 const { after, before, test } = fileRequires(...dashboardRequirements);
@@ -152,6 +152,52 @@ test("a Secret's value keeps what is typed during Save, and a key cannot be adde
   page.once('dialog', (dialog) => void dialog.accept('KEY'));
   await user.button('Add key').click();
   await user.sees('The key KEY exists already.');
+});
+
+test(
+  "an edit of a Secret's value outlasts a refused reload and the replacement of the Secret",
+  requires(releaseRun),
+  async () => {
+    await kubectl('create', 'secret', 'generic', 'replaced', '--from-literal=KEY=old');
+    await user.open('/object/core/v1/secrets/edits/replaced?tab=values');
+    const value = page.getByLabel('Value of KEY');
+    await user.button('Show').click();
+    await user.type(value, 'mine');
+
+    const question = page.waitForEvent('dialog');
+    await page.evaluate('setTimeout(() => location.reload())');
+    assert.equal((await question).type(), 'beforeunload');
+    await (await question).dismiss();
+
+    const theirs = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'replaced' }, stringData: { KEY: 'theirs', NEW: 'x' } };
+    await user.cluster.kubectl(['replace', '--force', '-f', '-'], { stdin: JSON.stringify(theirs) });
+    await page.getByRole('article', { name: 'Key NEW' }).waitFor();
+    await user.button('Save').click();
+    await user.sees(/^Not saved: /);
+    assert.deepEqual([await value.inputValue(), atob(await field('secret/replaced', '.data.KEY'))], ['mine', 'theirs']);
+    await user.button('Discard').click();
+  },
+);
+
+test('a double-click on Run now starts one Job, and does not act on its page', requires(releaseRun), async (t) => {
+  await kubectl('create', 'cronjob', 'nightly', '--image=none', '--schedule=0 0 29 2 *');
+  await user.open('/object/batch/v1/cronjobs/edits/nightly');
+  const questions: string[] = [];
+  const dismiss = (dialog: Dialog) => dialog.dismiss().then(() => questions.push(dialog.message()));
+  page.on('dialog', dismiss);
+  t.after(() => page.off('dialog', dismiss));
+
+  await user.button('Run now').hover();
+  await page.mouse.down();
+  await page.mouse.up();
+  await page.getByRole('heading', { name: /^Job nightly-/ }).waitFor();
+  // Where the Job's Delete lands depends on the length of its name, so the second click is aimed at it.
+  await user.button('Delete').hover();
+  await page.mouse.down({ clickCount: 2 });
+  await page.mouse.up({ clickCount: 2 });
+  assert.match(await kubectl('get', 'jobs', '-o', 'name'), /^job.batch\/nightly-\S+\n$/);
+  assert.deepEqual(questions, []);
+  await kubectl('delete', 'cronjob/nightly', '--wait=false');
 });
 
 test('a double-click acts once, and a count that is no number is refused', async () => {
