@@ -468,7 +468,7 @@ describe('the dashboard in a real browser', () => {
     assert.match((await cluster.flotilla('lab hosts')).stdout, /^node-1 +joined$/m);
   });
 
-  test('the Changes view shows an earlier change with its diff', async () => {
+  test('the Changes view shows an earlier change with its diff', requires(releaseRun), async () => {
     await cluster.kubectl(['create', 'configmap', 'fresh', '--from-literal=level=1']);
     await page.getByRole('link', { name: 'Changes' }).click();
     const change = page.locator('details.new', { hasText: 'default/fresh' });
@@ -477,7 +477,7 @@ describe('the dashboard in a real browser', () => {
     await assertAccessible(page);
   });
 
-  test('a list and an object can be viewed at a past time', async () => {
+  test('a list and an object can be viewed at a past time', requires(releaseRun), async () => {
     await cluster.kubectl(['create', 'configmap', 'then', '--from-literal=level=1']);
     await sleep(3_000); // wait for a renewal of the Lease that maps times to revisions, which happens every two seconds
     const moment = Date.now();
@@ -544,7 +544,7 @@ describe('the dashboard in a real browser', () => {
     await banner.waitFor({ state: 'detached' });
   });
 
-  test('a user signed in with a token sees only what RBAC allows', async () => {
+  test('a user signed in with a token sees only what RBAC allows', requires(releaseRun), async () => {
     await cluster.kubectl(['create', 'serviceaccount', 'guest']);
     await cluster.kubectl(['create', 'rolebinding', 'guest', '--clusterrole=view', '--serviceaccount=default:guest']);
     const token = await cluster.kubectl(['create', 'token', 'guest']);
