@@ -23,8 +23,11 @@ export async function upgrade(turn: Turn): Promise<void> {
   site.isOnRelease = false;
   await prints(() => cluster.onWorkstation('curl -sI http://site.example.com/'), /^HTTP\S+ 308/);
   turn.changes.push(/^bindings\.[\w-]*\/(flotilla|system):(?!user)/);
-  // This release adds a binding for the dashboard, and marks the nodes that can run Compose services.
-  turn.changes.push(/^bindings\.\/flotilla-dashboard$/, /^nodes\.labels\.flotilla\.local\/compose$/);
+  // This release adds bindings for the dashboard and for Compose files, and marks the nodes that can run Compose services.
+  turn.changes.push(
+    /^bindings\.(\/flotilla-dashboard|kube-public\/flotilla-compose)$/,
+    /^nodes\.labels\.flotilla\.local\/compose$/,
+  );
 }
 
 /** The test builds the last release with this machine's Node.js, whose library that release does not install. */
