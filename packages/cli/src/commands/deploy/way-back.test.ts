@@ -292,6 +292,17 @@ describe('a rollback', { concurrency: true }, () => {
     assert.deepEqual([await app.image(), (await app.pods('web')).length], ['app:v2', 2]);
   });
 
+  test('to the oldest record can be repeated after an interruption', async () => {
+    const app = await newNamespace();
+    const files = (A: number) => [manifest('v1', 'ConfigMap', 'settings', { data: { A: String(A) } })];
+    for (let number = 1; number <= 10; number++) await ok(app.deploy(files(number), shop));
+
+    assert.match(await app.rollBack('1', interruptAt(/^configmap\/settings updated/)), /^threw/);
+    await ok(app.rollBack('1'));
+    assert.deepEqual((await app.request('GET', 'configmaps/settings')).data, { A: '1' });
+    assert.equal((await app.records()).length, 10);
+  });
+
   test('waits for a workload that an interrupted release has begun to remove', async () => {
     const app = await newNamespace();
     await ok(app.deploy([web(), workload('Deployment', 'worker')], shop));

@@ -6,9 +6,11 @@ import { fieldAt, findSame, isWorkload, nameIn, shortName, withoutRepeats } from
 import type { History } from '../record/history.js';
 import { entriesOf, type Members } from '../record/members.js';
 import {
+  begunReturn,
   contentOf,
   type Entry,
   entryOf,
+  hasServed,
   isPending,
   lastGood,
   positionOf,
@@ -50,7 +52,6 @@ export function releaseDestination(
     release,
     withdraws: releasesAfter(records, positionOf(release)),
   });
-  const hasServed = ({ result }: ReleaseRecord) => result === 'good' || result === 'withdrawn';
 
   if (number !== undefined) {
     const record = records.find((one) => one.number === Number(number));
@@ -61,8 +62,7 @@ export function releaseDestination(
   }
 
   // The repetition of a rollback that was interrupted or put back tries it again.
-  const isRepeated = newest?.origin === 'rollback' && ['unfinished', 'undone'].includes(newest.result);
-  const begun = records.findLast((record) => isRepeated && hasServed(record) && positionOf(record) === newest.returnsTo);
+  const begun = begunReturn(records);
   if (begun !== undefined) return to(begun);
 
   const good = lastGood(records);

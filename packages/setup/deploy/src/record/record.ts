@@ -91,8 +91,20 @@ export function recordsInEffect(records: readonly ReleaseRecord[]): readonly Rel
   );
 }
 
+export function hasServed({ result }: ReleaseRecord): boolean {
+  return result === 'good' || result === 'withdrawn';
+}
+
+/** The release to which the newest record has tried to return, if that rollback was interrupted or put back. */
+export function begunReturn(records: readonly ReleaseRecord[]): ReleaseRecord | undefined {
+  const newest = records.at(-1);
+  if (newest?.origin !== 'rollback' || !['unfinished', 'undone'].includes(newest.result)) return undefined;
+  return records.findLast((record) => hasServed(record) && positionOf(record) === newest.returnsTo);
+}
+
 export function expiredRecords(records: readonly ReleaseRecord[]): readonly ReleaseRecord[] {
-  return records.slice(0, -recordsKept).filter((record) => record !== lastGood(records));
+  const needed = [lastGood(records), begunReturn(records)];
+  return records.slice(0, -recordsKept).filter((record) => !needed.includes(record));
 }
 
 export function contentOf(entry: Entry | undefined): KubernetesObject | undefined {
