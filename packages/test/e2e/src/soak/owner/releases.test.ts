@@ -29,11 +29,6 @@ test('a rollback skips failed and withdrawn releases, and the one to which it ha
   assert.equal(earlierRelease([...returned, listed(6)])?.number, 5);
 });
 
-test('a rollback does not aim at a record that is about to expire', () => {
-  const failures = [2, 3, 4, 5, 6, 7].map((number) => listed(number, { result: 'undone' }));
-  assert.equal(earlierRelease([listed(1), ...failures, listed(8)]), undefined);
-});
-
 test('a backup has the state of its time, which is unknown during a change and shortly before it', () => {
   const changes = [0, 100_000].map((fromMs, version) => ({ fromMs, toMs: fromMs + 10_000, page: page(version), records: [] }));
   assert.deepEqual(

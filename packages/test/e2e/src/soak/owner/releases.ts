@@ -36,8 +36,6 @@ export type Change = Period & Released;
 
 /** A backup's time is that of its start, and it reads the store within this time. */
 const storeReadMs = 30_000;
-/** Ten records are kept, and the attempts of an interrupted rollback add some. */
-const reachableRecords = 7;
 
 export function pageText({ version, THEME, NOTICE = '' }: Page): string {
   return `version=${version} THEME=${THEME} NOTICE=${NOTICE}`;
@@ -61,9 +59,9 @@ export function positionOf({ number, returnsTo }: Listed): number {
   return returnsTo ?? number;
 }
 
-/** The good release before the one that serves, if a rollback can reach it. */
+/** The good release before the one that serves. */
 export function earlierRelease(records: readonly Recorded[]): Recorded | undefined {
-  const good = records.slice(-reachableRecords).filter(({ result }) => result === 'good');
+  const good = records.filter(({ result }) => result === 'good');
   const serving = good.at(-1);
   return serving && good.findLast((record) => positionOf(record) < positionOf(serving));
 }
