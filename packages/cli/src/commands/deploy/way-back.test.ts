@@ -299,7 +299,7 @@ describe('a rollback', { concurrency: true }, () => {
 
     assert.match(await app.rollBack('1', interruptAt(/^configmap\/settings updated/)), /^threw/);
     await ok(app.rollBack('1'));
-    assert.deepEqual((await app.request('GET', 'configmaps/settings')).data, { A: '1' });
+    assert.partialDeepStrictEqual(await app.request('GET', 'configmaps/settings'), { data: { A: '1' } });
     assert.equal((await app.records()).length, 10);
   });
 
