@@ -97,6 +97,6 @@ test('creates no tracer if the configuration omits tracing, and names the field 
   await (await open({ tracing: {} }))?.close();
   await assert.rejects(open({ tracing: { samplingRatePerMillion: -1 } }), {
     name: 'ConfigError',
-    message: '--config: tracing: samplingRatePerMillion: Invalid value: -1: sampling rate must be positive',
+    message: '--config: tracing: samplingRatePerMillion: want an integer from 0 to 1000000, not -1',
   });
 });
