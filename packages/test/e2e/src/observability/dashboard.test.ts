@@ -501,6 +501,9 @@ describe('the dashboard in a real browser', () => {
   });
 
   test('the cluster map shows store members without the fault injection API, and hovering over a chart shows its value', async () => {
+    // A map that an earlier test has left open would keep that API's last answers.
+    await page.getByRole('link', { name: 'ConfigMaps', exact: true }).click();
+    await page.getByRole('button', { name: 'History' }).waitFor();
     await page.route('**/lab/*', (route) => route.fulfill({ status: 404 }));
     await page.getByRole('link', { name: 'Overview' }).click();
     await page.getByLabel('Store members').getByText('Raft leader').first().waitFor();
