@@ -74,7 +74,7 @@ async function programsOf(client: ApiClient, roles: readonly ClusterRole[]): Pro
 function operatorsOf(programs: readonly Program[], group: string, plural: string): readonly Program[] {
   const watches = (rules: readonly PolicyRule[]) => allows(rules, ['watch'], group, [plural]);
   const named = programs.filter(({ roles }) => {
-    // Whoever has the role view may watch all that is aggregated into it.
+    // The built-in role view may watch every kind that is aggregated into it, so it does not identify an operator.
     const own = roles.filter(({ metadata }) => metadata.labels?.['kubernetes.io/bootstrapping'] === undefined);
     return watches(rulesOf(own).filter(({ apiGroups }) => apiGroups?.includes(group)));
   });
