@@ -338,6 +338,7 @@ export {
 export { matchesRequiredNodes, matchesTerm } from './selectors/node-selector.js';
 export { parseLabelSelector, SelectorError } from './selectors/parse-label-selector.js';
 export { matchesRequirements, type Requirement } from './selectors/requirement.js';
+export { listsAny, resourceEntries } from './selectors/rule-entries.js';
 export { hardEffects, tolerates, untoleratedTaint } from './selectors/tolerations.js';
 export {
   type DecodedObject,

@@ -1,7 +1,7 @@
-import { ignoreNotFound, type PolicyRule, resourceTypes } from '@flotilla/api';
+import { ignoreNotFound, listsAny, type PolicyRule, resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { isCustomGroup, type PrivilegedKind, privilegedKinds } from './privileged-kinds.js';
-import { allows, liftsLimits, listsAny, rbacGroup, writeVerbs } from './role-rules.js';
+import { allows, liftsLimits, rbacGroup, writeVerbs } from './role-rules.js';
 
 /** What a role lets its user do that can lead to more access, or to access that outlasts the role. */
 export interface Powers {
@@ -50,7 +50,7 @@ export async function powersOf(client: ApiClient, role: string, namespace?: stri
       allows(rules, ['create'], '', ['serviceaccounts/token']) ||
       allows(rules, ['impersonate'], '', ['serviceaccounts']),
     bindsRoles: allows(rules, writeVerbs, rbacGroup, ['rolebindings', 'clusterrolebindings']),
-    writes: rules.some(({ verbs }) => listsAny(verbs, writeVerbs)),
+    writes: rules.some(({ verbs }) => listsAny(verbs, [...writeVerbs, '*'])),
     liftsLimits: liftsLimits(rules),
     privilegedKinds: await privilegedKinds(client, rules),
   };

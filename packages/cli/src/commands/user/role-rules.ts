@@ -1,11 +1,7 @@
-import type { PolicyRule } from '@flotilla/api';
+import { listsAny, type PolicyRule, resourceEntries } from '@flotilla/api';
 
 export const writeVerbs: readonly string[] = ['create', 'update', 'patch'];
 export const rbacGroup = 'rbac.authorization.k8s.io';
-
-export function listsAny(granted: readonly string[] | undefined, wanted: readonly string[]): boolean {
-  return (granted ?? []).some((entry) => entry === '*' || wanted.includes(entry));
-}
 
 /**
  * Whether RBAC allows one of the verbs on some object of one of the resources.
@@ -17,9 +13,12 @@ export function allows(
   group: string,
   resources: readonly string[],
 ): boolean {
-  const entries = resources.flatMap((resource) => [resource, resource.replace(/^[^/]+\//, '*/')]);
+  const entries = resources.flatMap((path) => {
+    const [resource = '', subresource] = path.split('/');
+    return resourceEntries(resource, subresource);
+  });
   return rules.some(
-    (rule) => listsAny(rule.verbs, verbs) && listsAny(rule.apiGroups, [group]) && listsAny(rule.resources, entries),
+    (rule) => listsAny(rule.verbs, [...verbs, '*']) && listsAny(rule.apiGroups, [group, '*']) && listsAny(rule.resources, entries),
   );
 }
 

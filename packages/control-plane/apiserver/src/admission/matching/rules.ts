@@ -1,5 +1,4 @@
-import type { Definition, RuleWithOperations } from '@flotilla/api';
-import { listsAny } from '../../auth/authorizers/rbac/rule-matching.js';
+import { type Definition, listsAny, type RuleWithOperations } from '@flotilla/api';
 import type { AdmissionRequest } from '../admission.js';
 
 /** A resource rule of an admission webhook or policy. Only policy rules can have `resourceNames`. */

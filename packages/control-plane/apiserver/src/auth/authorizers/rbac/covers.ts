@@ -1,5 +1,6 @@
+import { listsAny, resourceEntries } from '@flotilla/api';
 import type { PolicyRule } from '../authorizer.js';
-import { hasAllNames, listsAny, pathMatches, resourceEntries } from './rule-matching.js';
+import { hasAllNames, pathMatches } from './rule-matching.js';
 
 /**
  * Returns the wanted rules that the owned ones do not cover, split into one verb and resource each.

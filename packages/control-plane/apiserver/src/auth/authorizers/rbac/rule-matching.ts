@@ -1,8 +1,10 @@
-// A list of a rule grants something if it has one of a few entries, such as `get` or `*` for the verb `get`.
-// So a request is expanded into those entries once, and then compared with any number of rules.
+import { listsAny, resourceEntries } from '@flotilla/api';
 import type { Attributes, PolicyRule } from '../authorizer.js';
 
-/** Returns a test of whether a rule allows the request (RBAC reference, "Referring to resources"). */
+/**
+ * Returns a test of whether a rule allows the request (RBAC reference, "Referring to resources").
+ * The request is expanded into entries once, and then compared with any number of rules.
+ */
 export function allowsRequest(request: Attributes): (rule: PolicyRule) => boolean {
   const verbs = [request.verb, '*'];
   if (!request.isResourceRequest) return (rule) => listsAny(rule.verbs, verbs) && pathMatches(rule.nonResourceURLs, request.path);
@@ -14,15 +16,6 @@ export function allowsRequest(request: Attributes): (rule: PolicyRule) => boolea
     listsAny(rule.apiGroups, groups) &&
     listsAny(rule.resources, resources) &&
     (hasAllNames(rule) || listsAny(rule.resourceNames, [request.name]));
-}
-
-/** The entries of `resources` that grant a resource or its subresource. No entry grants all subresources of just one resource. */
-export function resourceEntries(resource: string, subresource: string | undefined): readonly string[] {
-  return subresource === undefined ? [resource, '*'] : [`${resource}/${subresource}`, `*/${subresource}`, '*'];
-}
-
-export function listsAny(list: readonly string[] | undefined, entries: readonly string[]): boolean {
-  return list !== undefined && entries.some((entry) => list.includes(entry));
 }
 
 export function hasAllNames({ resourceNames = [] }: PolicyRule): boolean {
