@@ -9,6 +9,7 @@ import {
   type DaemonContext,
   defineDaemon,
   durationFlag,
+  warnIgnored,
 } from '@flotilla/process';
 import type { Tracer } from '@flotilla/tracing';
 import { checkProfiles } from './config/profiles.js';
@@ -56,13 +57,14 @@ export const daemon = defineDaemon<Flags>({
   async check(flags) {
     const read = await readSchedulerConfig(flags.config);
     checkProfiles({ ...read, timing: { ...defaultTiming, ...read.timing } });
-    return [];
+    return read.ignored ?? [];
   },
   async run(flags, context) {
     const read = await readSchedulerConfig(flags.config);
     const timing = { ...defaultTiming, ...read.timing, unschedulableMaxMs: flags.podMaxInUnschedulablePodsDuration };
     const config = { ...read, timing };
     checkProfiles(config);
+    warnIgnored(context.log, config.ignored ?? []);
     const tracer = await tracerOf(flags, context);
     const metrics = new SchedulerMetrics(context.metrics);
     const moreHeaders = tracer && (() => tracer.headers());

@@ -321,6 +321,7 @@ export { type CountedObjects, recountQuota } from './quota/recount.js';
 export { inQuotaScopes } from './quota/scopes.js';
 export { quotaNamesOf } from './quota/tracked.js';
 export { quotaUsageOf } from './quota/usage.js';
+export { decodeModel } from './schema/decode.js';
 export { type ModelSchema, modelSchema, type Schema } from './schema/schema.js';
 export {
   type FieldRequirement,

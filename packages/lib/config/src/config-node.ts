@@ -2,6 +2,11 @@ import { ConfigError, errorMessage } from '@flotilla/base';
 
 type Fields = Readonly<Record<string, unknown>>;
 
+interface UnreadField {
+  readonly path: string;
+  readonly isTolerated: boolean;
+}
+
 interface ConfigSource {
   /** The file's name in errors. */
   readonly name?: string;
@@ -19,6 +24,7 @@ export class ConfigNode {
   readonly #path: string;
   readonly #readFields = new Set<string>();
   readonly #children: ConfigNode[] = [];
+  #toleratesUnknown = false;
 
   constructor(value: unknown, source: ConfigSource = {}, path = '') {
     this.#source = source;
@@ -117,6 +123,11 @@ export class ConfigNode {
     return this.#typed(name, 'a list of strings', isTexts) ?? [];
   }
 
+  /** A mapping whose keys are not checked. */
+  mapping(name: string): Fields | undefined {
+    return this.#typed(name, 'a mapping', isMapping);
+  }
+
   node(name: string): ConfigNode | undefined {
     return this.has(name) ? this.section(name) : undefined;
   }
@@ -146,24 +157,31 @@ export class ConfigNode {
     return this;
   }
 
-  /** Makes `end` accept this mapping's other fields. */
-  allowUnknown(): this {
-    for (const name of this.names()) this.#readFields.add(name);
+  /** Makes `end` return the unknown fields of this mapping and its descendants, instead of rejecting them. */
+  tolerateUnknown(): this {
+    this.#toleratesUnknown = true;
     return this;
   }
 
   /**
    * Rejects the fields of this mapping and its descendants that were never read, like Kubernetes' strict decoding.
    * @param allowsNull accepts an unknown field that has no value
+   * @returns the paths of the tolerated ones, for a warning
    */
-  end({ allowsNull = false } = {}): void {
-    const unknown = this.#unread(allowsNull);
-    if (unknown.length > 0) throw this.#error(unknown.map((path) => `unknown field ${JSON.stringify(path)}`).join(', '));
+  end({ allowsNull = false } = {}): readonly string[] {
+    const unread = this.#unread(allowsNull);
+    const rejected = unread.filter(({ isTolerated }) => !isTolerated);
+    if (rejected.length > 0) throw this.#error(rejected.map(({ path }) => `unknown field ${JSON.stringify(path)}`).join(', '));
+    return unread.map(({ path }) => path);
   }
 
-  #unread(allowsNull: boolean): readonly string[] {
+  #unread(allowsNull: boolean, isParentTolerant = false): readonly UnreadField[] {
+    const isTolerated = isParentTolerant || this.#toleratesUnknown;
     const own = this.names().filter((name) => !this.#readFields.has(name) && !(allowsNull && this.value[name] === null));
-    return [...own.map((name) => this.pathOf(name)), ...this.#children.flatMap((child) => child.#unread(allowsNull))];
+    return [
+      ...own.map((name) => ({ path: this.pathOf(name), isTolerated })),
+      ...this.#children.flatMap((child) => child.#unread(allowsNull, isTolerated)),
+    ];
   }
 
   #typed<T>(name: string, what: string, is: (value: unknown) => value is T): T | undefined {

@@ -80,6 +80,7 @@ test('every field that was not read is reported, unless its format allows it', (
   assert.throws(() => file.end({ allowsNull: true }), { message: 'f.yaml: unknown field "a.c"' });
   assert.throws(() => section.only(['b', 'e']), { message: 'f.yaml: unknown field "a.c"; want b, e' });
 
-  section.allowUnknown();
+  section.tolerateUnknown();
   assert.throws(() => file.end(), { message: 'f.yaml: unknown field "d"' });
+  assert.deepEqual(file.end({ allowsNull: true }), ['a.c']);
 });

@@ -22,6 +22,7 @@ export {
   type IgnoredSetting,
   ignoredFlags,
   rejectedFlags,
+  unknownFields,
 } from './flags/flag-table.js';
 export {
   booleanFlag,

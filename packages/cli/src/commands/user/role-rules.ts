@@ -18,7 +18,8 @@ export function allows(
     return resourceEntries(resource, subresource);
   });
   return rules.some(
-    (rule) => listsAny(rule.verbs, [...verbs, '*']) && listsAny(rule.apiGroups, [group, '*']) && listsAny(rule.resources, entries),
+    (rule) =>
+      listsAny(rule.verbs, [...verbs, '*']) && listsAny(rule.apiGroups, [group, '*']) && listsAny(rule.resources, entries),
   );
 }
 

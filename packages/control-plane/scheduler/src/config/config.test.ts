@@ -81,6 +81,35 @@ test('RequestedToCapacityRatio interpolates between the points of its shape', as
   assert.equal(cluster.nodeOf('p'), 'quarter', 'which is half full with it');
 });
 
+test('each unknown field of a profile is reported', async (context) => {
+  const { ignored = [] } = await read(
+    context,
+    `${head}profiles:
+- schedulerNam: packer
+  plugins: {score: {disable: [{name: '*'}], enabled: [{name: NodeResourcesFit, wieght: 5}]}}
+  pluginConfig:
+  - {name: NodeAffinity, args: {addedAffinity: {required: {}}}}
+  - {name: NodeResourcesFit, args: {scoringStrategy: {typ: MostAllocated}}}
+  - {name: PodTopologySpread, args: {defaultingType: List, defaultConstraints: [{maxSkew: 1, topologykey: zone}]}}
+  - {name: VolumeBinding, arguments: {}}
+`,
+  );
+  assert.deepEqual(ignored.map(({ setting }) => /field "profiles\[0\]\.(.*)"$/.exec(setting)?.[1]).sort(), [
+    'pluginConfig[0].args.addedAffinity.required',
+    'pluginConfig[1].args.scoringStrategy.typ',
+    'pluginConfig[2].args.defaultConstraints[0].topologykey',
+    'pluginConfig[3].arguments',
+    'plugins.score.disable',
+    'plugins.score.enabled[0].wieght',
+    'schedulerNam',
+  ]);
+});
+
+test('a correct profile has no ignored field, even with the kind of its arguments', async (context) => {
+  const typed = packing.replace('args: {', 'args: {apiVersion: kubescheduler.config.k8s.io/v1, kind: NodeResourcesFitArgs, ');
+  assert.deepEqual((await read(context, typed)).ignored, []);
+});
+
 for (const [text, problem] of [
   ['kind: Pod', /no kind "Pod" .*: want KubeSchedulerConfiguration of kubescheduler\.config\.k8s\.io\/v1/],
   [`${head}extenders: {}`, /extenders: want a list/],
@@ -91,6 +120,7 @@ for (const [text, problem] of [
   [`${head}extenders: [{urlPrefix: "https://a.test", enableHTTPS: true}]`, /enableHTTPS needs tlsConfig.caFile/],
   [`${head}extenders: [{urlPrefix: "http://a.test", managedResources: [{name: cpu}]}]`, /not an extended resource/],
   [`${head}extenders: [{urlPrefix: "http://a.test", bindVerb: b}, {urlPrefix: "http://b.test", bindVerb: b}]`, /only one/],
+  [`${head}profiles: [{plugins: {score: {disabled: ImageLocality}}}]`, /profiles\[0\]\.plugins\.score\.disabled: want a list/],
   [`${head}profiles: [{}, {}]`, /two profiles have the schedulerName "default-scheduler"/],
   [`${head}profiles: [{plugins: {filter: {disabled: [{name: Nope}]}}}]`, /unknown plugin "Nope"/],
   [`${head}profiles: [{plugins: {bind: {disabled: [{name: '*'}]}}}]`, /no plugin binds pods/],

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { defined } from '@flotilla/base';
+import { ConfigNode } from '@flotilla/config';
 import { Cache, type PluginArgs, type ProfileDeps, podInfo } from '@flotilla/scheduling';
 import { makeNode, makePod, user } from '@flotilla/scheduling/testing';
 import { SimulatedCluster } from '../testing/simulated-cluster.js';
@@ -20,7 +21,7 @@ function readProfiles(t: TestContext, profiles: readonly object[]): Promise<Sche
 }
 
 function readArgs(plugin: string, args: Record<string, unknown>): PluginArgs {
-  return readPluginArgs({ schedulerName: 'test', plugins: {}, args: new Map([[plugin, args]]) });
+  return readPluginArgs([new ConfigNode({ name: plugin, args })], 'test', []);
 }
 
 test('an empty profile list and null fields yield the default profile', async (t) => {

@@ -1,6 +1,5 @@
 import { defaultProfile, type FilterSimulation, type ProfileDeps, type ProfilePlugin } from '@flotilla/scheduling';
 import { applyProfile } from './apply-profile.js';
-import { readPluginArgs } from './plugin-args.js';
 import type { SchedulerConfig } from './read-config.js';
 
 /**
@@ -15,7 +14,7 @@ export function profilesOf(
   const names = managed.filter(({ ignoredByScheduler }) => ignoredByScheduler).map(({ name }) => name);
   return Object.fromEntries(
     profiles.map((profile) => {
-      const own = readPluginArgs(profile);
+      const own = profile.args;
       // As in kube-scheduler, the extenders' ignored resources replace those of the profile.
       const args = names.length === 0 ? own : { ...own, ignoredResources: { ...own.ignoredResources, names } };
       return [profile.schedulerName, (trial: FilterSimulation) => applyProfile(defaultProfile(deps, trial, args), profile)];

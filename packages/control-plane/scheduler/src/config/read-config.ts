@@ -1,5 +1,9 @@
+import { ConfigNode } from '@flotilla/config/config-node';
+import { type IgnoredSetting, unknownFields } from '@flotilla/process';
+import { defaultArgs, type PluginArgs } from '@flotilla/scheduling';
 import { defaultTiming, type QueueTiming } from '../limits.js';
 import { type ExtenderConfig, readExtenders } from './extenders.js';
+import { readPluginArgs } from './plugin-args.js';
 import { rangeProblems } from './ranges.js';
 
 /** The scheduling settings of a `KubeSchedulerConfiguration`. Its other fields set flags: see `flag-table.ts`. */
@@ -7,6 +11,7 @@ export interface SchedulerConfig {
   readonly profiles: readonly ProfileConfig[];
   readonly extenders?: readonly ExtenderConfig[];
   readonly timing?: QueueTiming;
+  readonly ignored?: readonly IgnoredSetting[];
 }
 
 export interface ProfileConfig {
@@ -15,27 +20,12 @@ export interface ProfileConfig {
   readonly percentageOfNodesToScore?: number;
   /** The enabled and disabled plugins, by extension point name. `multiPoint` applies to all extension points. */
   readonly plugins: Readonly<Record<string, PluginSet>>;
-  /** Plugin arguments, by plugin name. */
-  readonly args: ReadonlyMap<string, Readonly<Record<string, unknown>>>;
+  readonly args: PluginArgs;
 }
 
 export interface PluginSet {
-  readonly enabled?: readonly { readonly name: string; readonly weight?: number }[];
+  readonly enabled?: readonly { readonly name: string; readonly weight?: number | undefined }[];
   readonly disabled?: readonly { readonly name: string }[];
-}
-
-interface GivenProfile {
-  readonly schedulerName?: string;
-  readonly percentageOfNodesToScore?: number;
-  readonly plugins?: Readonly<Record<string, PluginSet>>;
-  readonly pluginConfig?: readonly { readonly name?: string; readonly args?: Readonly<Record<string, unknown>> }[];
-}
-
-interface GivenConfig {
-  readonly profiles?: readonly GivenProfile[];
-  readonly percentageOfNodesToScore?: number | null;
-  readonly podInitialBackoffSeconds?: number | null;
-  readonly podMaxBackoffSeconds?: number | null;
 }
 
 export const defaultSchedulerName = 'default-scheduler';
@@ -44,7 +34,7 @@ export const apiVersion = 'kubescheduler.config.k8s.io/v1';
 
 /** A configuration with only the default profile. */
 export const defaultConfig: SchedulerConfig = {
-  profiles: [{ schedulerName: defaultSchedulerName, plugins: {}, args: new Map() }],
+  profiles: [{ schedulerName: defaultSchedulerName, plugins: {}, args: defaultArgs }],
 };
 
 /**
@@ -59,40 +49,48 @@ export async function readSchedulerConfig(file: string | undefined): Promise<Sch
   if (!document.has('kind')) return defaultConfig;
   const extenders = readExtenders(document.ofKind(configKind, [apiVersion]));
 
-  // The other fields are validated where they are used.
-  const given: GivenConfig = document.value;
-  const listed: readonly GivenProfile[] = given.profiles?.length ? withoutNulls(given.profiles) : [{}];
-  const sharedPercentage = given.percentageOfNodesToScore ?? 0;
-  const profiles = listed.map((profile): ProfileConfig => {
-    const { schedulerName = defaultSchedulerName, plugins = {}, pluginConfig = [] } = profile;
-    const { percentageOfNodesToScore = sharedPercentage } = profile;
-    return {
-      schedulerName,
-      plugins,
-      args: new Map(pluginConfig.map(({ name = '', args = {} }) => [name, args])),
-      ...(percentageOfNodesToScore > 0 && { percentageOfNodesToScore }),
-    };
-  });
+  const timing = readTiming(document);
+  const problems = [...rangeProblems(document.value)];
+  if (timing.maxBackoffMs < timing.initialBackoffMs) problems.push('podMaxBackoffSeconds is less than podInitialBackoffSeconds');
+  if (problems.length > 0) throw document.problem(problems.join('; '));
+
+  const unknown: string[] = [];
+  const sharedPercentage = document.integer('percentageOfNodesToScore') ?? 0;
+  const listed = document.nodes('profiles');
+  const profiles = (listed.length > 0 ? listed : [new ConfigNode({})]).map((node) =>
+    readProfile(node, sharedPercentage, unknown),
+  );
   const names = profiles.map(({ schedulerName }) => schedulerName);
   const twice = names.find((name, i) => names.indexOf(name) !== i);
   if (twice !== undefined) throw document.problem(`two profiles have the schedulerName ${JSON.stringify(twice)}`);
 
-  const timing = timingOf(given);
-  const problems = [...rangeProblems(given)];
-  if (timing.maxBackoffMs < timing.initialBackoffMs) problems.push('podMaxBackoffSeconds is less than podInitialBackoffSeconds');
-  if (problems.length > 0) throw document.problem(problems.join('; '));
-  return { profiles, extenders, timing };
+  return { profiles, extenders, timing, ignored: unknownFields(document.where, unknown) };
 }
 
-function timingOf({ podInitialBackoffSeconds: initial, podMaxBackoffSeconds: max }: GivenConfig): QueueTiming {
+/** @param unknown receives the paths of the unknown fields */
+function readProfile(node: ConfigNode, sharedPercentage: number, unknown: string[]): ProfileConfig {
+  const schedulerName = node.text('schedulerName') ?? defaultSchedulerName;
+  const percentageOfNodesToScore = node.integer('percentageOfNodesToScore') ?? sharedPercentage;
+  const points = node.section('plugins');
+  const listedPoints = points.names().filter((point) => points.has(point));
+  const plugins = Object.fromEntries(listedPoints.map((point) => [point, readPluginSet(points.section(point))]));
+  const args = readPluginArgs(node.nodes('pluginConfig'), schedulerName, unknown);
+  unknown.push(...node.tolerateUnknown().end({ allowsNull: true }));
+  return { schedulerName, plugins, args, ...(percentageOfNodesToScore > 0 && { percentageOfNodesToScore }) };
+}
+
+function readPluginSet(set: ConfigNode): PluginSet {
+  const read = (list: string) =>
+    set.nodes(list).map((one) => ({ name: one.requiredText('name'), weight: one.integer('weight') }));
+  return { enabled: read('enabled'), disabled: read('disabled') };
+}
+
+function readTiming(document: ConfigNode): QueueTiming {
+  const initial = document.number('podInitialBackoffSeconds') ?? 0;
+  const max = document.number('podMaxBackoffSeconds') ?? 0;
   return {
     ...defaultTiming,
-    ...(Number(initial) >= 1 && { initialBackoffMs: Number(initial) * 1_000 }),
-    ...(Number(max) >= 1 && { maxBackoffMs: Number(max) * 1_000 }),
+    ...(initial >= 1 && { initialBackoffMs: initial * 1_000 }),
+    ...(max >= 1 && { maxBackoffMs: max * 1_000 }),
   };
-}
-
-/** Drops null fields, such as YAML keys without a value, so that their defaults apply. */
-function withoutNulls(profiles: readonly GivenProfile[]): readonly GivenProfile[] {
-  return JSON.parse(JSON.stringify(profiles, (_key, value: unknown) => value ?? undefined));
 }

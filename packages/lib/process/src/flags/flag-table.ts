@@ -23,6 +23,11 @@ export interface IgnoredSetting {
   readonly reason: string;
 }
 
+/** @param file the file's name in the warnings */
+export function unknownFields(file: string, paths: readonly string[]): readonly IgnoredSetting[] {
+  return paths.map((path) => ({ setting: `${file}: field "${path}"`, reason: 'there is no such field; correct or remove it' }));
+}
+
 /**
  * Creates a rule for upstream flags that have no effect in Flotilla, and are each accepted with one warning.
  * Never list a flag that restricts access.

@@ -60,6 +60,12 @@ test('treats the zero values in a kubeadm-style file as defaults, without warnin
   assert.equal(effective['staticPodPath'], '/etc/kubernetes/manifests');
 });
 
+test('reports a misspelled field of a taint', () => {
+  const { settings, ineffective } = resolve({ registerWithTaints: [{ key: 'disk', valeu: 'ssd', effect: 'NoSchedule' }] });
+  assert.deepEqual(settings.registerWithTaints, [{ key: 'disk', effect: 'NoSchedule' }]);
+  assert.deepEqual(ineffective, ['registerWithTaints[0].valeu']);
+});
+
 test('reports ignored fields, and rejects unknown fields and invalid values', () => {
   const { ineffective } = resolve({
     cpuManagerPolicy: 'static',

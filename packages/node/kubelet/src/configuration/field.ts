@@ -89,13 +89,13 @@ export function textMap(byDefault: Readonly<Record<string, string>> = {}): Field
 
 /** A mapping that is validated by the code that uses it. Undefined if unset. */
 export function rawMapping(): Field<Readonly<Record<string, unknown>> | undefined> {
-  return new Field(undefined, (node, name) => node.node(name)?.allowUnknown().value);
+  return new Field(undefined, (node, name) => node.mapping(name));
 }
 
 export function taints(): Field<readonly Taint[]> {
   return new Field([], (node, name) =>
     node.nodes(name).map((taint) => {
-      const key = taint.allowUnknown().text('key') ?? taint.missing('key');
+      const key = taint.tolerateUnknown().text('key') ?? taint.missing('key');
       const value = taint.text('value');
       // The cast is safe, because the API server validates the effect.
       const effect = (taint.text('effect') ?? taint.missing('effect')) as Taint['effect'];

@@ -31,7 +31,7 @@ export function resolveConfiguration<S extends ConfigurationSchema>(
   const document = new ConfigNode(given);
   const ineffective: string[] = [];
   const { settings, effective } = resolvePart(schema, document, ineffective);
-  document.end();
+  ineffective.push(...document.end());
   // The cast is safe, because the settings were built from the schema.
   return { settings: settings as SettingsOf<S>, effective, ineffective };
 }

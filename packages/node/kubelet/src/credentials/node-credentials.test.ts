@@ -89,3 +89,14 @@ test('a credential provider runs for matching images, once per cache period; a b
     }
   });
 });
+
+test("a provider file's unknown fields are logged", async (t) => {
+  const dir = await mkdtemp(join(tmpdir(), 'flotilla-providers-'));
+  t.after(() => rm(dir, { recursive: true }));
+  const config = join(dir, 'providers.yaml');
+  await writeFile(config, 'apiVersion: kubelet.config.k8s.io/v1\nkind: CredentialProviderConfig\nproviders: []\nenv: []\n');
+  const warnings: string[] = [];
+  const log = { ...silentLogger, warn: (_fields: object, message: string) => void warnings.push(message) };
+  await openNodeCredentials({ rootDir: dir, credentialProviders: { config, binDir: dir } }, new ManualClock(), log);
+  assert.deepEqual(warnings, [`${config}: field "env" is ignored: there is no such field; correct or remove it`]);
+});

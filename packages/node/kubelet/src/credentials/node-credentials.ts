@@ -20,7 +20,7 @@ export async function openNodeCredentials(
   if (given !== undefined) {
     // Imported lazily, because it loads the YAML parser, which few nodes need.
     const { readProviderConfigs } = await import('./provider-config.js');
-    for (const config of await readProviderConfigs(given.config, given.binDir))
+    for (const config of await readProviderConfigs(given.config, given.binDir, log))
       providers.push(new CredentialProvider(config, clock));
   }
   return async (image, account) => {

@@ -1,8 +1,8 @@
 import { access, constants, readdir, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { errorMessage } from '@flotilla/base';
+import { errorMessage, type Logger } from '@flotilla/base';
 import { type ConfigNode, readConfigFile } from '@flotilla/config';
-import { ConfigError, parseDuration } from '@flotilla/process';
+import { ConfigError, parseDuration, unknownFields, warnIgnored } from '@flotilla/process';
 import { readTokenAttributes, type TokenAttributes } from './token-attributes.js';
 
 export interface ProviderConfig {
@@ -20,14 +20,17 @@ export interface ProviderConfig {
  * directory.
  * @throws ConfigError
  */
-export async function readProviderConfigs(path: string, binDir: string): Promise<readonly ProviderConfig[]> {
+export async function readProviderConfigs(path: string, binDir: string, log: Logger): Promise<readonly ProviderConfig[]> {
   try {
     const names = (await stat(path)).isDirectory() ? (await readdir(path)).filter((name) => /\.(json|ya?ml)$/.test(name)) : [''];
     const providers = names.sort().flatMap((name) => {
-      const file = readConfigFile(join(path, name));
+      const file = readConfigFile(join(path, name)).tolerateUnknown();
+      file.raw('apiVersion'); // Its versions differ only in the providers' fields.
       file.oneOf('kind', ['CredentialProviderConfig']);
       if (!file.has('providers')) file.missing('providers');
-      return file.nodes('providers').map((provider) => readProvider(provider, binDir));
+      const listed = file.nodes('providers').map((provider) => readProvider(provider, binDir));
+      warnIgnored(log, unknownFields(file.where, file.end({ allowsNull: true })));
+      return listed;
     });
     for (const { program } of providers) await access(program, constants.X_OK);
     return providers;
@@ -43,7 +46,7 @@ function readProvider(node: ConfigNode, binDir: string): ProviderConfig {
   if (!/^[^./ ][^/ ]*$/.test(name)) throw node.problem('name: want the file name of the program');
   const variables = node
     .nodes('env')
-    .map((one) => ['name', 'value'].map((field) => one.allowUnknown().text(field) ?? one.missing(field)));
+    .map((one) => ['name', 'value'].map((field) => one.tolerateUnknown().text(field) ?? one.missing(field)));
   const provider: ProviderConfig = {
     program: resolve(binDir, name),
     apiVersion: node.oneOf('apiVersion', apiVersions),
