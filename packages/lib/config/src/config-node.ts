@@ -157,7 +157,7 @@ export class ConfigNode {
     return this;
   }
 
-  /** Makes `end` return the unknown fields of this mapping and its descendants, instead of rejecting them. */
+  /** Makes `end`, of this mapping or an ancestor, return the unknown fields below this mapping instead of rejecting them. */
   tolerateUnknown(): this {
     this.#toleratesUnknown = true;
     return this;

@@ -27,7 +27,10 @@ const stringMap = /(?:args|labels|annotations|selector|extra)$/i;
 
 function isKnownStringField(path: readonly string[]): boolean {
   const parent = path.at(-2) ?? '';
-  return parent !== 'featureGates' && (stringField.test(path.at(-1) ?? '') || stringMap.test(parent));
+  if (parent === 'featureGates') return false;
+  // The arguments of a scheduler plugin have any type.
+  const isStringMap = stringMap.test(parent) && !(parent === 'args' && path.includes('pluginConfig'));
+  return isStringMap || stringField.test(path.at(-1) ?? '');
 }
 
 /**

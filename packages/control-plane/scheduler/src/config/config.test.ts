@@ -105,6 +105,12 @@ test('each unknown field of a profile is reported', async (context) => {
   ]);
 });
 
+test("YAML's yes is true in a plugin's arguments", async (context) => {
+  const args = '{ignorePreferredTermsOfExistingPods: yes}';
+  const { profiles } = await read(context, `${head}profiles: [{pluginConfig: [{name: InterPodAffinity, args: ${args}}]}]`);
+  assert.equal(profiles[0]?.args.affinityWeights.ignorePreferredTermsOfExistingPods, true);
+});
+
 test('a correct profile has no ignored field, even with the kind of its arguments', async (context) => {
   const typed = packing.replace('args: {', 'args: {apiVersion: kubescheduler.config.k8s.io/v1, kind: NodeResourcesFitArgs, ');
   assert.deepEqual((await read(context, typed)).ignored, []);
@@ -132,6 +138,11 @@ for (const [text, problem] of [
   [
     `${head}profiles: [{pluginConfig: [{name: PodTopologySpread, args: {defaultConstraints: [{maxSkew: 1}]}}]}]`,
     /defaultConstraints of PodTopologySpread require defaultingType List/,
+  ],
+  [`${head}profiles: [{pluginConfig: [{name: PodTopologySpread, args: {defaultingType: list}}]}]`, /want System or List/],
+  [
+    `${head}profiles: [{pluginConfig: [{name: PodTopologySpread, args: {defaultingType: List, defaultConstraints: [{maxskew: 1}]}}]}]`,
+    /needs a maxSkew/,
   ],
   [`${head}profiles: [`, /--config .*: /],
 ] as const) {

@@ -61,6 +61,8 @@ const readers: Readonly<Record<string, ReadArg>> = {
       .list(name)
       .map((item, i) => readModel('TopologySpreadConstraint', args, `${name}[${i}]`, item, unknown) as TopologySpreadConstraint);
     if (constraints.length === 0) return {};
+    if (constraints.some(({ maxSkew }) => !maxSkew))
+      throw fail('each of defaultConstraints of PodTopologySpread needs a maxSkew');
     if (constraints.some(({ labelSelector }) => labelSelector !== undefined))
       throw fail(
         "defaultConstraints of PodTopologySpread must not set labelSelector, which is derived from the pod's Services and controller",
@@ -68,7 +70,7 @@ const readers: Readonly<Record<string, ReadArg>> = {
     return { spreadDefaults: { ...spreadDefaults, constraints } };
   },
   'PodTopologySpread.defaultingType': ({ args, name }, { spreadDefaults }) => ({
-    spreadDefaults: { ...spreadDefaults, system: args.text(name) !== 'List' },
+    spreadDefaults: { ...spreadDefaults, system: args.isZero(name) || args.oneOf(name, ['System', 'List']) === 'System' },
   }),
   'InterPodAffinity.hardPodAffinityWeight': (given, { affinityWeights }) => ({
     affinityWeights: { ...affinityWeights, hardPodAffinityWeight: readInteger(given) },
@@ -114,7 +116,7 @@ export function readPluginArgs(entries: readonly ConfigNode[], schedulerName: st
 }
 
 function readInteger({ args, name }: Given): number {
-  return args.integer(name) ?? args.missing(name);
+  return Number(args.integer(name));
 }
 
 function readDuration({ args, name, fail }: Given, secondsMin: number): number {

@@ -61,7 +61,9 @@ test('treats the zero values in a kubeadm-style file as defaults, without warnin
 });
 
 test('reports a misspelled field of a taint', () => {
-  const { settings, ineffective } = resolve({ registerWithTaints: [{ key: 'disk', valeu: 'ssd', effect: 'NoSchedule' }] });
+  const { settings, ineffective } = resolve({
+    registerWithTaints: [{ key: 'disk', valeu: 'ssd', timeAdded: null, effect: 'NoSchedule' }],
+  });
   assert.deepEqual(settings.registerWithTaints, [{ key: 'disk', effect: 'NoSchedule' }]);
   assert.deepEqual(ineffective, ['registerWithTaints[0].valeu']);
 });

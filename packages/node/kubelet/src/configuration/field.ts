@@ -97,6 +97,7 @@ export function taints(): Field<readonly Taint[]> {
     node.nodes(name).map((taint) => {
       const key = taint.tolerateUnknown().text('key') ?? taint.missing('key');
       const value = taint.text('value');
+      taint.raw('timeAdded'); // Generated files have it as null; `configuration-problems.ts` rejects a value.
       // The cast is safe, because the API server validates the effect.
       const effect = (taint.text('effect') ?? taint.missing('effect')) as Taint['effect'];
       return { key, effect, ...(value && { value }) };
