@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { lstatSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { alertNames } from '@flotilla/api';
 import type { TestMachines } from '../harness/machines.js';
 
 /** The content of every file and object by its name, such as `cp1:flotilla/pki/ca.crt` or `Secret kube-system/kubeadm-certs`. */
@@ -59,6 +60,8 @@ export class Snapshots {
       // A slice's generation also counts each time that a restarted add-on became unready and ready again.
       const generation = kind === 'EndpointSlice' ? undefined : metadata.generation;
       const content = { ...object, status: undefined, metadata: { ...metadata, generation, resourceVersion: undefined } };
+      // The sender of alerts renews its lease in this Secret every ten seconds.
+      if (kind === 'Secret' && metadata.name === alertNames.record) content.data = undefined;
       snapshot.set(`${kind} ${metadata.namespace ?? ''}/${metadata.name}`, JSON.stringify(content));
     }
   }
