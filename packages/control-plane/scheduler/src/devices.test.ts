@@ -5,7 +5,6 @@ import { FakeCluster } from '@flotilla/client/testing';
 import { loadDiagnosis } from '@flotilla/scheduling/diagnose';
 import { driver, makeClass, makeSlice, selector } from '@flotilla/scheduling/testing';
 import { eventually } from '@flotilla/testing';
-import { checkProfiles } from './config/profiles.js';
 import { defaultConfig } from './config/read-config.js';
 import { configWith, startScheduler } from './testing/running-scheduler.js';
 
@@ -195,7 +194,7 @@ test('pods with extended resources are scheduled without the DRA API', async (t)
 
 test('rejects timeouts of DynamicResources that are out of range', async (t) => {
   for (const args of [{ filterTimeout: '-1s' }, { bindingTimeout: '10ms' }, { filterTimeout: 'soon' }]) {
-    const config = await configWith(t, { profiles: [{ pluginConfig: [{ name: 'DynamicResources', args }] }] });
-    assert.throws(() => checkProfiles(config), /Timeout of DynamicResources/);
+    const reading = configWith(t, { profiles: [{ pluginConfig: [{ name: 'DynamicResources', args }] }] });
+    await assert.rejects(reading, /Timeout of DynamicResources/);
   }
 });
