@@ -1,3 +1,4 @@
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathExists } from '@flotilla/system';
 import { scratchDirectory } from './disks/survey.js';
@@ -27,5 +28,12 @@ export function backupFiles({ root }: Pick<StateDir, 'root'>) {
     schedule: join(root, 'backup-schedule.json'),
     /** The time of the next scheduled backup, in RFC 3339. */
     nextBackup: join(root, 'backup-next'),
+    /** Identifies a restic process that deletes old backups. The file exists while that process may have a lock. */
+    pruneRecord: (pid: number) => join(root, `backup-prune-${pid}.json`),
+    get pruneRecords() {
+      return readdirSync(root)
+        .filter((name) => /^backup-prune-\d+\.json$/.test(name))
+        .map((name) => join(root, name));
+    },
   };
 }

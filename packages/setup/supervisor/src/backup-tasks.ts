@@ -74,6 +74,8 @@ async function runSchedules(deps: Deps, saved: SavedCluster): Promise<never> {
   // start, because the store may lack the schedule after an upgrade or a restore, and whenever that key changes.
   const keyVersion = () => statSync(join(state.pki, 'sa.key'), { throwIfNoEntry: false })?.mtimeMs ?? 0;
   let sharedKeyVersion: number | undefined;
+  // A run also removes the lock that this host had when it lost power.
+  let mayHaveLock = backupFiles(state).pruneRecords.length > 0;
   let lastCheck: LastCheck | undefined;
   const steps = new ClockSteps(clock);
 
@@ -86,10 +88,11 @@ async function runSchedules(deps: Deps, saved: SavedCluster): Promise<never> {
     const hints = elapsedMs % takeoverPollMs === 0 ? await readHints(deps, saved) : undefined;
     let shouldTakeOver = hints?.canTakeOver === true;
     const isOwnDue = () => existsSync(schedule) && (sharedKeyVersion !== currentKeyVersion || !isPostponed());
-    const isDue = () => shouldTakeOver || isOwnDue();
+    const isDue = () => mayHaveLock || shouldTakeOver || isOwnDue();
     await runWhile(deps, 'scheduled-backup', isDue, () => {
       sharedKeyVersion = currentKeyVersion;
       shouldTakeOver = false;
+      mayHaveLock = false;
     });
 
     const now = { atMs: clock.monotonicMs(), hasRestic: hasRestic() };

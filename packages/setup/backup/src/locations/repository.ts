@@ -26,6 +26,12 @@ interface ReadOptions {
   readonly runningBranch?: () => Promise<Branch | undefined>;
 }
 
+/** Remembers the restic processes that may hold the repository's exclusive lock. */
+export interface PruneRecorder {
+  add(pid: number): void;
+  remove(pid: number): void;
+}
+
 const chooseIdAdvice = 'choose an ID from "flotilla backup list"';
 
 /** A restic repository, which provides encryption, deduplication and S3. Requires restic 0.14. */
@@ -34,11 +40,13 @@ export class Repository implements Destination {
   readonly #reporter: Reporter;
   readonly #clock: Clock;
   readonly #restic: ResticCommands;
+  readonly #prunes: PruneRecorder | undefined;
 
-  constructor(settings: RepositorySettings, reporter: Reporter, clock: Clock = systemClock) {
+  constructor(settings: RepositorySettings, reporter: Reporter, clock: Clock = systemClock, prunes?: PruneRecorder) {
     this.#settings = settings;
     this.#reporter = reporter;
     this.#clock = clock;
+    this.#prunes = prunes;
     this.#restic = new ResticCommands(settings, reporter, clock);
   }
 
@@ -62,6 +70,11 @@ export class Repository implements Destination {
     await this.#restic.query(['cat', 'config']);
     const directory = directoryOf(this.#settings);
     if (directory !== undefined) await access(join(directory, 'data'), constants.W_OK);
+  }
+
+  /** @param pids of this machine's restic processes that have ended */
+  removeLocksOf(pids: readonly number[]): Promise<void> {
+    return this.#restic.removeLocksOf(pids);
   }
 
   /** Waits for as long as another process has the repository's exclusive lock. A failed attempt's data is deleted. */
@@ -313,7 +326,21 @@ export class Repository implements Destination {
   /** Deletes these snapshots, and all data that no snapshot uses. */
   async #prune(ids: readonly string[], signal?: AbortSignal): Promise<void> {
     const halfWritten = await halfWrittenPacks(this.#settings);
-    await this.#restic.run(ids.length > 0 ? ['forget', '--prune', '--quiet', ...ids] : ['prune', '--quiet'], { signal });
+    const args = ids.length > 0 ? ['forget', '--prune', '--quiet', ...ids] : ['prune', '--quiet'];
+    const restic = this.#restic.start(args, { signal });
+    const { pid } = restic;
+    // restic derives its key before it takes the lock, so the record comes first.
+    if (pid !== undefined) this.#prunes?.add(pid);
+    const removeRecord = () => pid !== undefined && this.#prunes?.remove(pid);
+    try {
+      await Promise.all([text(restic.output()), restic.finish()]);
+    } catch (error) {
+      // After any other failure, restic may have left its lock.
+      if (error instanceof LockedError) removeRecord();
+      throw error;
+    }
+    removeRecord();
+
     // Their writers have ended, or restic would not have got the exclusive lock.
     for (const path of halfWritten) await rm(path, { force: true });
   }

@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 import { text } from 'node:stream/consumers';
 import { backoffMs, type Clock, sleep } from '@flotilla/base';
 import { systemRandom } from '@flotilla/process';
-import { lockRetry, resticStallMs, staleLockMs } from '../limits.js';
+import { clockSkewMs, lockRetry, resticStallMs, staleLockMs } from '../limits.js';
 import type { Reporter } from '../reporter.js';
 import { diagnose } from './presence.js';
 import type { RepositorySettings } from './repository-settings.js';
@@ -15,6 +15,13 @@ export interface Listing {
   readonly snapshots: readonly Snapshot[];
   /** False if restic skipped a snapshot that it failed to load, so that a finished backup may look unfinished. */
   readonly isWhole: boolean;
+}
+
+interface Lock {
+  readonly hostname: string;
+  readonly pid: number;
+  readonly time: string;
+  readonly exclusive: boolean;
 }
 
 interface Caller {
@@ -89,7 +96,9 @@ export class ResticCommands {
         return await attempt();
       } catch (error) {
         if (!(error instanceof LockedError && (await keepsWaiting()))) throw error;
-        this.#reporter.progress(`Waiting, because ${error.message}`);
+        this.#reporter.progress(
+          `Waiting, because ${error.message}; a lost machine's lock expires within ${staleLockMs / 60_000} minutes`,
+        );
       }
       await sleep(this.#clock, backoffMs(failures, lockRetry, systemRandom), caller.signal);
       await this.removeStaleLocks(caller);
@@ -106,16 +115,37 @@ export class ResticCommands {
     await this.run(['unlock'], { signal });
   }
 
+  /**
+   * Removes all locks if they are exclusive ones of these ended processes, which also keep anyone else from taking one.
+   * A plain `unlock` would look for the PID, which another process may have after a reboot, by sending it SIGHUP.
+   */
+  async removeLocksOf(pids: readonly number[]): Promise<void> {
+    const ids = await this.lockIds();
+    for (const id of ids) {
+      const lock = await this.#readLock(id);
+      if (!(lock?.exclusive && lock.hostname === hostname() && pids.includes(lock.pid))) return;
+      // Another machine may be about to remove it as stale, and to take a lock of its own.
+      if (this.#clock.wallMs() - Date.parse(lock.time) > staleLockMs - clockSkewMs) return;
+    }
+    if (ids.length > 0) await this.run(['unlock', '--remove-all']);
+  }
+
+  /** @returns undefined if restic cannot read it */
+  async #readLock(id: string, signal?: AbortSignal): Promise<Lock | undefined> {
+    try {
+      const json = await this.run(['cat', 'lock', id, '--no-lock'], { stallMs: resticStallMs.opening, signal });
+      return json ? JSON.parse(json) : undefined;
+    } catch (error) {
+      if (!(error instanceof ResticError)) throw error;
+      return undefined;
+    }
+  }
+
   async #mayHaveLiveLockOfThisName(signal: AbortSignal | undefined): Promise<boolean> {
     const ids = await this.lockIds(signal);
     for (const id of ids) {
       // restic does not remove a lock that it cannot read either.
-      const json = await this.run(['cat', 'lock', id, '--no-lock'], { stallMs: resticStallMs.opening, signal }).catch(
-        (error: unknown) => {
-          if (!(error instanceof ResticError)) throw error;
-        },
-      );
-      const lock: { readonly hostname: string; readonly time: string } | undefined = json ? JSON.parse(json) : undefined;
+      const lock = await this.#readLock(id, signal);
       if (lock?.hostname === hostname() && this.#clock.wallMs() - Date.parse(lock.time) <= staleLockMs) return true;
     }
 

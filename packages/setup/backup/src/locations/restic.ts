@@ -91,6 +91,11 @@ export class Restic {
     });
   }
 
+  /** Undefined if restic could not be started. */
+  get pid(): number | undefined {
+    return this.#child.pid;
+  }
+
   async write(chunk: Buffer): Promise<void> {
     await this.#waitFor(sinkOf(this.#child.stdin)(chunk)).catch(async (brokenPipe: unknown) => {
       await this.finish();

@@ -21,6 +21,7 @@ import {
   type Settings,
 } from '../schedule-state/schedule.js';
 import type { SharedSchedules } from '../schedule-state/shared-schedules.js';
+import { pruneRecorder } from './lost-locks.js';
 import { publish, type Status, timeText, writeStatus } from './publish.js';
 import { goneError, recordUse } from './used-repositories.js';
 
@@ -49,7 +50,7 @@ export async function backUp(run: Run, { wasInterrupted, waitsForLocks, onSaved 
 
   // The repository is not created here, so that an unmounted disk fails the backup.
   const create = async () => {
-    const repository = await scheduledRepository(settings.repository, reporter);
+    const repository = await scheduledRepository(settings.repository, reporter, pruneRecorder(plane.state, reporter));
     const branch = await outlastOutage(() => branchForBackup(plane), clock, reporter);
     await recordUse(plane, settings.repository, reporter);
     if (wasInterrupted) await repository.cleanUp(branch.id);

@@ -9,6 +9,7 @@ import { type BackupOutcome, beginAttempt, nextAttemptMs, type Settings } from '
 import { SharedSchedules } from '../schedule-state/shared-schedules.js';
 import { backUp, promisesFor } from './back-up.js';
 import { hasBetterStandby } from './check-schedules.js';
+import { pruneRecorder, removeLostLocks } from './lost-locks.js';
 import { shareOwnSchedule } from './own-schedule.js';
 import { publish } from './publish.js';
 import { runUnclaimed } from './unclaimed-backup.js';
@@ -16,6 +17,7 @@ import { runUnclaimed } from './unclaimed-backup.js';
 /** Creates the backups that are due: of this control plane's schedule, and of those whose owners have missed theirs. */
 export async function runSchedules(plane: ControlPlane, reporter: Reporter): Promise<void> {
   const schedules = new SharedSchedules(plane);
+  await removeLostLocks(plane, schedules, reporter);
   try {
     await claimAndRun(plane, schedules, reporter);
   } catch (error) {
@@ -31,7 +33,7 @@ async function backUpUnrecorded(
   settings: Settings,
   reporter: Reporter,
 ): Promise<BackupOutcome> {
-  const repository = await scheduledRepository(settings.repository, reporter);
+  const repository = await scheduledRepository(settings.repository, reporter, pruneRecorder(plane.state, reporter));
   const contents = await createBackup(plane, repository, reporter);
   await repository
     .retain(branchOf(contents.manifest).id, await promisesFor(settings, schedules), () => false)

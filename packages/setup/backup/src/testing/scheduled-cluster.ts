@@ -9,7 +9,10 @@ import type { ControlPlane } from '../access/control-plane.js';
 import { SharedSchedules } from '../schedule-state/shared-schedules.js';
 import { node, registryWith, temporaryDirectory } from './fixtures.js';
 
-/** It logs its commands, and lists the file `snapshots`, and dumps the file `dump-ID`. The file `locked` locks the repository, and `slow` delays `init`. */
+/**
+ * It logs its commands, lists the files `snapshots` and `lock`, and dumps the file `dump-ID`. The file `locked` locks the repository,
+ * and `slow` delays `init`. If `dies` exists, a prune writes its PID there and is killed.
+ */
 const restic = `#!/bin/sh
 cd "$PATH"; PATH=/usr/bin:/bin; shift; echo "$*" >>log
 if [ "$1" = init ]; then [ ! -e slow ] || sleep 1; mkdir -p "$RESTIC_REPOSITORY/data"; : >"$RESTIC_REPOSITORY/config"; fi
@@ -18,7 +21,9 @@ case "$1" in
   snapshots) cat snapshots;;
   dump) shift $(($# - 2)); cat "dump-$1";;
   backup) echo {}; cat >/dev/null;;
-  forget | prune) [ ! -e locked ] || exit 11;;
+  list) [ ! -e lock ] || echo a;;
+  cat) [ "$2" != lock ] || cat lock;;
+  forget | prune) [ ! -e locked ] || exit 11; [ ! -e dies ] || { echo $$ >dies; sleep 0.2; kill -9 $$; };;
 esac`;
 
 /** Adds the version and the discovery, which the fake API server lacks. */

@@ -67,7 +67,8 @@ export const stateLayout: Layout = {
     'alerts.json encryption-config.yaml.spare enforce-limits hosts-entry interface.json machine-address manifest-errors.json',
     'merged-contexts.json operation-*.json proxy.env prune-since resolv.conf tracing.json kubelet-tracing.json',
     'retry-settings settings-files settings-record.json before-upgrade-from-*.snapshot manifests.partial',
-    'backup-next backup-schedule.json before-restore.json restore restore-report.txt restore-volume-names.json restored-init.yaml',
+    'backup-next backup-prune-#.json backup-schedule.json',
+    'before-restore.json restore restore-report.txt restore-volume-names.json restored-init.yaml',
     // Interrupted commands of earlier releases have left these.
     'restore-images restore-namespace restore-namespace-?????? restore-namespace.# restore-volumes restore-volumes.#',
   ),

@@ -94,6 +94,30 @@ test('backups continue after the loss of the machine that makes them, and restor
     pollMs,
   );
   await statusShows('cp2', /Last backup: \S+, complete, by cp1\n +Next backup: 2/);
+
+  // With another's snapshot in the repository, a lock's host name does not prove whose it is.
+  const restic = `restic --no-cache --quiet -r ${repository}`;
+  await eventually(
+    'another host has a snapshot',
+    () => sh('cp2', `date | ${restic} backup --stdin --host=other`),
+    slowMs,
+    pollMs,
+  );
+  const findPrune = () =>
+    sh('cp1', `timeout 20 sh -c 'until cat /var/lib/flotilla/backup-prune-*.json 2>&-; do sleep 0.02; done'`);
+  const stopAtLock = async () => {
+    const { pid } = JSON.parse(await findPrune());
+    const step = `kill -CONT ${pid}; sleep 0.05; kill -STOP ${pid}`;
+    return sh('cp1', `while :; do ${step}; ids=$(${restic} --no-lock list locks); [ -z "$ids" ] || break; done; echo $ids`);
+  };
+  const lock = (await eventually('cp1 is stopped while it deletes old backups', stopAtLock, slowMs)).trim();
+  await machines.powerOff('cp1');
+  await machines.reboot('cp1');
+  const hasLock = async () => (await sh('cp2', `${restic} --no-lock list locks`)).includes(lock);
+  assert.ok(await hasLock());
+  await sh('cp1', 'flotilla start');
+  await eventually('cp1 removes its lock', async () => assert.ok(!(await hasLock())), slowMs, pollMs);
+
   await statusShows('cp2', /Next backup: running on cp1/);
   await machines.powerOff('cp1');
   const lostMs = Date.now();

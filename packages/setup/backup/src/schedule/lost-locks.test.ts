@@ -1,0 +1,74 @@
+// @test tier=all
+
+import assert from 'node:assert/strict';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { hostname } from 'node:os';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { backupFiles } from '@flotilla/cluster';
+import { staleLockMs } from '../limits.js';
+import { silentReporter } from '../testing/fixtures.js';
+import { scheduledCluster } from '../testing/scheduled-cluster.js';
+import { backUpNow } from './back-up-now.js';
+import { pruneRecorder } from './lost-locks.js';
+import { runSchedules } from './run-schedules.js';
+import { applySchedule } from './set-schedule.js';
+
+async function setUp(t: TestContext) {
+  const cluster = await scheduledCluster(t);
+  const { cp1, bin, repository } = cluster;
+  await applySchedule(cp1, { repository, everyMs: 86_400_000, keep: 2 }, silentReporter);
+  const backUp = () => backUpNow(cp1, silentReporter, () => {});
+  const setLock = (fields: object) =>
+    writeFileSync(join(bin, 'lock'), JSON.stringify({ hostname: hostname(), time: new Date(), exclusive: true, ...fields }));
+  /** @returns the PID of a restic that was killed while it pruned */
+  const killPrune = async () => {
+    writeFileSync(join(bin, 'dies'), '');
+    await assert.rejects(backUp(), /old ones were not deleted/);
+    const pid = Number(readFileSync(join(bin, 'dies'), 'utf8'));
+    rmSync(join(bin, 'dies'));
+    return pid;
+  };
+  const isRemoved = () => cluster.commands('unlock --remove-all').length > 0;
+  return { ...cluster, backUp, setLock, killPrune, isRemoved, records: () => backupFiles(cp1.state).pruneRecords };
+}
+
+test('a control plane removes the lock of its own interrupted prune, and no other control plane does', async (t) => {
+  const { cp1, cp2, setLock, killPrune, isRemoved, records } = await setUp(t);
+  setLock({ pid: await killPrune() });
+  await runSchedules(cp2, silentReporter);
+  assert.equal(isRemoved(), false);
+
+  await runSchedules(cp1, silentReporter);
+  assert.deepEqual([isRemoved(), records()], [true, []]);
+});
+
+for (const [title, fields] of [
+  ['of another process on a machine of the same name', { pid: 1 }],
+  ['of the same PID on another machine', { hostname: 'elsewhere' }],
+  ['that is shared', { exclusive: false }],
+  ['that is about to expire', { time: new Date(Date.now() - staleLockMs + 60_000) }],
+] as const)
+  test(`a lock ${title} stays`, async (t) => {
+    const { cp1, setLock, killPrune, isRemoved, records } = await setUp(t);
+    setLock({ pid: await killPrune(), ...fields });
+    await runSchedules(cp1, silentReporter);
+    assert.deepEqual([isRemoved(), records()], [false, []]);
+  });
+
+test('the lock of a recorded process that still runs stays', async (t) => {
+  const { cp1, backUp, setLock, isRemoved, records } = await setUp(t);
+  await backUp();
+  pruneRecorder(cp1.state, silentReporter).add(process.pid);
+  setLock({ pid: process.pid });
+  await runSchedules(cp1, silentReporter);
+  assert.deepEqual([isRemoved(), records().length], [false, 1]);
+});
+
+test('a prune that succeeds, or finds the repository locked, leaves no record', async (t) => {
+  const { bin, backUp, records } = await setUp(t);
+  await backUp();
+  writeFileSync(join(bin, 'locked'), '');
+  await backUp();
+  assert.deepEqual(records(), []);
+});
