@@ -74,8 +74,6 @@ async function runSchedules(deps: Deps, saved: SavedCluster): Promise<never> {
   // start, because the store may lack the schedule after an upgrade or a restore, and whenever that key changes.
   const keyVersion = () => statSync(join(state.pki, 'sa.key'), { throwIfNoEntry: false })?.mtimeMs ?? 0;
   let sharedKeyVersion: number | undefined;
-  // A run also removes the lock that this host had when it lost power.
-  let mayHaveLock = backupFiles(state).pruneRecords.length > 0;
   let lastCheck: LastCheck | undefined;
   const steps = new ClockSteps(clock);
 
@@ -85,7 +83,10 @@ async function runSchedules(deps: Deps, saved: SavedCluster): Promise<never> {
     if (steps.hasStepped()) sharedKeyVersion = undefined;
 
     const currentKeyVersion = keyVersion();
-    const hints = elapsedMs % takeoverPollMs === 0 ? await readHints(deps, saved) : undefined;
+    const isSlowPoll = elapsedMs % takeoverPollMs === 0;
+    const hints = isSlowPoll ? await readHints(deps, saved) : undefined;
+    // A run also removes the lock that this host had when it lost power.
+    let mayHaveLock = isSlowPoll && backupFiles(state).pruneRecords.length > 0;
     let shouldTakeOver = hints?.canTakeOver === true;
     const isOwnDue = () => existsSync(schedule) && (sharedKeyVersion !== currentKeyVersion || !isPostponed());
     const isDue = () => mayHaveLock || shouldTakeOver || isOwnDue();

@@ -13,7 +13,7 @@ import type { Destination, Output } from './files.js';
 import { NoRepositoryError } from './presence.js';
 import { directoryOf, type RepositorySettings } from './repository-settings.js';
 import { LockedError } from './restic.js';
-import { type Listing, ResticCommands } from './restic-commands.js';
+import { type EndedProcess, type Listing, ResticCommands } from './restic-commands.js';
 import { expiredBackups, type Retention } from './retention.js';
 import { backupsIn, isArchive, leftoversIn, type Snapshot, type StoredBackup, snapshotIdsOf, tags } from './snapshots.js';
 
@@ -72,9 +72,9 @@ export class Repository implements Destination {
     if (directory !== undefined) await access(join(directory, 'data'), constants.W_OK);
   }
 
-  /** @param pids of this machine's restic processes that have ended */
-  removeLocksOf(pids: readonly number[]): Promise<void> {
-    return this.#restic.removeLocksOf(pids);
+  /** @returns whether these processes had no lock */
+  removeLocksOf(processes: readonly EndedProcess[]): Promise<boolean> {
+    return this.#restic.removeLocksOf(processes);
   }
 
   /** Waits for as long as another process has the repository's exclusive lock. A failed attempt's data is deleted. */

@@ -2,7 +2,8 @@ import { hostname } from 'node:os';
 import { text } from 'node:stream/consumers';
 import { backoffMs, type Clock, sleep } from '@flotilla/base';
 import { systemRandom } from '@flotilla/process';
-import { clockSkewMs, lockRetry, resticStallMs, staleLockMs } from '../limits.js';
+import { pathExists } from '@flotilla/system';
+import { lockRetry, resticStallMs, staleLockMs } from '../limits.js';
 import type { Reporter } from '../reporter.js';
 import { diagnose } from './presence.js';
 import type { RepositorySettings } from './repository-settings.js';
@@ -15,6 +16,13 @@ export interface Listing {
   readonly snapshots: readonly Snapshot[];
   /** False if restic skipped a snapshot that it failed to load, so that a finished backup may look unfinished. */
   readonly isWhole: boolean;
+}
+
+/** A restic process of this machine. */
+export interface EndedProcess {
+  readonly pid: number;
+  /** When it was first seen to have ended. */
+  readonly endedMs: number;
 }
 
 interface Lock {
@@ -116,18 +124,19 @@ export class ResticCommands {
   }
 
   /**
-   * Removes all locks if they are exclusive ones of these ended processes, which also keep anyone else from taking one.
-   * A plain `unlock` would look for the PID, which another process may have after a reboot, by sending it SIGHUP.
+   * Removes the exclusive lock of one of these processes, even if the repository is shared. No live lock exists beside it.
+   * @returns whether they had no lock, which the next call confirms after a removal
    */
-  async removeLocksOf(pids: readonly number[]): Promise<void> {
-    const ids = await this.lockIds();
-    for (const id of ids) {
-      const lock = await this.#readLock(id);
-      if (!(lock?.exclusive && lock.hostname === hostname() && pids.includes(lock.pid))) return;
-      // Another machine may be about to remove it as stale, and to take a lock of its own.
-      if (this.#clock.wallMs() - Date.parse(lock.time) > staleLockMs - clockSkewMs) return;
-    }
-    if (ids.length > 0) await this.run(['unlock', '--remove-all']);
+  async removeLocksOf(processes: readonly EndedProcess[]): Promise<boolean> {
+    const locks = await Promise.all((await this.lockIds()).map((id) => this.#readLock(id)));
+    const isTheirs = ({ exclusive, hostname: host, pid, time }: Lock) =>
+      exclusive && host === hostname() && processes.some((ended) => ended.pid === pid && Date.parse(time) <= ended.endedMs);
+    if (locks.every((lock) => lock !== undefined && !isTheirs(lock))) return true;
+
+    // restic tests a lock's PID by sending it SIGHUP, and another process may have that PID after a reboot.
+    const isRemovable = (lock: Lock | undefined) => lock !== undefined && isTheirs(lock) && !pathExists(`/proc/${lock.pid}`);
+    if (locks.every(isRemovable)) await this.run(['unlock'], { stallMs: resticStallMs.opening });
+    return false;
   }
 
   /** @returns undefined if restic cannot read it */

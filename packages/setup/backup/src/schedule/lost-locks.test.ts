@@ -29,25 +29,28 @@ async function setUp(t: TestContext) {
     rmSync(join(bin, 'dies'));
     return pid;
   };
-  const isRemoved = () => cluster.commands('unlock --remove-all').length > 0;
+  const isRemoved = () => cluster.commands('unlock').length > 0;
   return { ...cluster, backUp, setLock, killPrune, isRemoved, records: () => backupFiles(cp1.state).pruneRecords };
 }
 
 test('a control plane removes the lock of its own interrupted prune, and no other control plane does', async (t) => {
-  const { cp1, cp2, setLock, killPrune, isRemoved, records } = await setUp(t);
+  const { cp1, cp2, bin, setLock, killPrune, isRemoved, records } = await setUp(t);
   setLock({ pid: await killPrune() });
   await runSchedules(cp2, silentReporter);
   assert.equal(isRemoved(), false);
 
   await runSchedules(cp1, silentReporter);
-  assert.deepEqual([isRemoved(), records()], [true, []]);
+  assert.deepEqual([isRemoved(), records().length], [true, 1]);
+  rmSync(join(bin, 'lock'));
+  await runSchedules(cp1, silentReporter);
+  assert.deepEqual(records(), []);
 });
 
 for (const [title, fields] of [
   ['of another process on a machine of the same name', { pid: 1 }],
   ['of the same PID on another machine', { hostname: 'elsewhere' }],
   ['that is shared', { exclusive: false }],
-  ['that is about to expire', { time: new Date(Date.now() - staleLockMs + 60_000) }],
+  ['that was taken after the process had ended', { time: new Date(Date.now() + 3_600_000) }],
 ] as const)
   test(`a lock ${title} stays`, async (t) => {
     const { cp1, setLock, killPrune, isRemoved, records } = await setUp(t);
@@ -63,6 +66,30 @@ test('the lock of a recorded process that still runs stays', async (t) => {
   setLock({ pid: process.pid });
   await runSchedules(cp1, silentReporter);
   assert.deepEqual([isRemoved(), records().length], [false, 1]);
+});
+
+test('a lock is left to expire while another process has its PID', async (t) => {
+  const { cp1, backUp, setLock, isRemoved, records } = await setUp(t);
+  await backUp();
+  writeFileSync(backupFiles(cp1.state).pruneRecord(process.pid), JSON.stringify({ pid: process.pid, startTicks: 0 }));
+  setLock({ pid: process.pid });
+  await runSchedules(cp1, silentReporter);
+  assert.deepEqual([isRemoved(), records().length], [false, 1]);
+});
+
+test('while the repository is away, runs only warn, until the lock has expired', async (t) => {
+  const { cp1, directory, killPrune, records } = await setUp(t);
+  await killPrune();
+  rmSync(directory, { recursive: true });
+  const warnings: string[] = [];
+  await runSchedules(cp1, { ...silentReporter, warn: (line) => void warnings.push(line) });
+  assert.match(warnings.join(), /^failed to remove the lock of an interrupted deletion/);
+  assert.equal(records().length, 1);
+
+  const laterMs = Date.now() + staleLockMs + 1_000;
+  t.mock.method(cp1.client.clock, 'wallMs', () => laterMs);
+  await runSchedules(cp1, silentReporter);
+  assert.deepEqual(records(), []);
 });
 
 test('a prune that succeeds, or finds the repository locked, leaves no record', async (t) => {

@@ -2,13 +2,25 @@
 // prove whose it is, because clusters may have machines of the same name. So a control plane records each process that prunes.
 import { rmSync } from 'node:fs';
 import { errorMessage } from '@flotilla/base';
-import { backupFiles, identify, isAlive, readIdentity, type StateDir, writePrivate } from '@flotilla/cluster';
+import {
+  backupFiles,
+  identify,
+  isAlive,
+  type ProcessIdentity,
+  readIdentity,
+  type StateDir,
+  writePrivate,
+} from '@flotilla/cluster';
 import type { ControlPlane } from '../access/control-plane.js';
-import { NoRepositoryError } from '../locations/presence.js';
+import { staleLockMs } from '../limits.js';
 import type { PruneRecorder } from '../locations/repository.js';
+import type { EndedProcess } from '../locations/restic-commands.js';
 import { scheduledRepository } from '../locations/scheduled-repository.js';
 import type { Reporter } from '../reporter.js';
+import type { Settings } from '../schedule-state/schedule.js';
 import type { SharedSchedules } from '../schedule-state/shared-schedules.js';
+
+type PruneRecord = ProcessIdentity & Partial<Pick<EndedProcess, 'endedMs'>>;
 
 export function pruneRecorder(state: StateDir, reporter: Reporter): PruneRecorder {
   const { pruneRecord } = backupFiles(state);
@@ -26,22 +38,39 @@ export function pruneRecorder(state: StateDir, reporter: Reporter): PruneRecorde
   };
 }
 
-/** Removes the locks of the recorded processes that have ended. A failure only warns, and keeps the records for the next run. */
-export async function removeLostLocks({ state }: ControlPlane, schedules: SharedSchedules, reporter: Reporter): Promise<void> {
-  const records = backupFiles(state).pruneRecords.map((path) => ({ path, identity: readIdentity(path) }));
-  const ended = records.filter(({ identity }) => identity === undefined || !isAlive(identity));
-  if (ended.length === 0) return;
+/** Removes the locks of the recorded processes that have ended. The supervisor repeats this while a record is left. */
+export async function removeLostLocks(plane: ControlPlane, schedules: SharedSchedules, reporter: Reporter): Promise<void> {
+  try {
+    const ended = endedProcesses(plane);
+    if (ended.length === 0) return;
 
-  const pids = ended.flatMap(({ identity }) => identity?.pid ?? []);
-  let hasFailed = false;
-  for (const { repository } of (await schedules.list()).flatMap(({ settings }) => settings ?? [])) {
-    try {
-      await (await scheduledRepository(repository, reporter)).removeLocksOf(pids);
-    } catch (error) {
-      if (error instanceof NoRepositoryError) continue; // Such as a directory on another control plane.
-      hasFailed = true;
-      reporter.warn(`failed to remove the lock of an interrupted deletion, which expires by itself: ${errorMessage(error)}`);
-    }
+    const all = (await schedules.list()).flatMap(({ settings }) => settings ?? []);
+    const hasNoLock = async ({ repository }: Settings) => (await scheduledRepository(repository, reporter)).removeLocksOf(ended);
+    const results = await Promise.allSettled(all.map(hasNoLock));
+    const failure = results.find((result) => result.status === 'rejected');
+    if (failure !== undefined) throw failure.reason;
+    if (results.every((result) => result.status === 'fulfilled' && result.value))
+      for (const { pid } of ended) rmSync(backupFiles(plane.state).pruneRecord(pid), { force: true });
+  } catch (error) {
+    reporter.warn(`failed to remove the lock of an interrupted deletion, which expires by itself: ${errorMessage(error)}`);
   }
-  if (!hasFailed) for (const { path } of ended) rmSync(path, { force: true });
+}
+
+/** Adds the time to the records of processes that have ended, and deletes those whose locks have expired. */
+function endedProcesses({ state, client }: ControlPlane): readonly EndedProcess[] {
+  const nowMs = client.clock.wallMs();
+  const ended: EndedProcess[] = [];
+  for (const path of backupFiles(state).pruneRecords) {
+    const record: PruneRecord | undefined = readIdentity(path);
+    if (record !== undefined && isAlive(record)) continue;
+
+    const endedMs = record?.endedMs ?? nowMs;
+    if (record === undefined || nowMs - endedMs > staleLockMs) {
+      rmSync(path, { force: true });
+      continue;
+    }
+    if (record.endedMs === undefined) writePrivate(path, JSON.stringify({ ...record, endedMs }));
+    ended.push({ pid: record.pid, endedMs });
+  }
+  return ended;
 }

@@ -118,6 +118,15 @@ test('backups continue after the loss of the machine that makes them, and restor
   await sh('cp1', 'flotilla start');
   await eventually('cp1 removes its lock', async () => assert.ok(!(await hasLock())), slowMs, pollMs);
 
+  const record = '/var/lib/flotilla/backup-prune-1.json';
+  await sh('cp3', `echo '{"pid":1,"startTicks":0}' >${record}`);
+  await eventually(
+    'a control plane without a schedule looks for its lock too',
+    () => sh('cp3', `test ! -e ${record}`),
+    slowMs,
+    pollMs,
+  );
+
   await statusShows('cp2', /Next backup: running on cp1/);
   await machines.powerOff('cp1');
   const lostMs = Date.now();
