@@ -7,7 +7,7 @@ import { installKubectl } from '../../../systemd/tutorial-steps.js';
 import { excuseLoss } from '../mishaps.js';
 import { chosenVm, disturbingBackups, setInDns, type Turn, tiersOnlyOn, withOutage } from '../site.js';
 import { perform } from '../terminal.js';
-import { lastCompleteBackup } from './repository.js';
+import { lastCompleteBackup, removeLockOf } from './repository.js';
 
 export async function createCluster(turn: Turn): Promise<void> {
   assert.match(await perform(turn, line('operate/upgrade', 'create cluster'), 'workstation'), /^The cluster site is up\.$/m);
@@ -111,6 +111,7 @@ export async function replace(turn: Turn): Promise<void> {
       await lost.cutPower();
       await forget(turn, lost);
       await soon(cluster, `kubectl --request-timeout=10s get node ${lost.name}`, /NotReady/);
+      await removeLockOf(turn, [lost]);
     });
     await perform(turn, line('repair/replace-a-machine', 'flotilla replace').replace('vm3', lost.name));
   });

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
-import { line, withRepository } from '../../../systemd/recipes/owner.js';
+import type { SystemdHost } from '../../../systemd/host.js';
+import { line, span, withRepository } from '../../../systemd/recipes/owner.js';
 import type { Turn } from '../site.js';
-import { perform } from '../terminal.js';
+import { perform, undisturbed } from '../terminal.js';
 import { backupEveryMinutes } from '../time.js';
 
 /** A step can make a backup partial, and a restored cluster waits one interval. */
@@ -9,6 +10,19 @@ const backupAgeMsMax = 4 * backupEveryMinutes * 60_000;
 
 export async function backUp(turn: Turn): Promise<void> {
   await perform(turn, withRepository(turn.cluster, line('operate/backup', 'list --repository').replace('list', 'create')));
+}
+
+/** A machine that is lost for good while it deletes old backups leaves a lock, which would stop backups for 30 minutes. */
+export async function removeLockOf(turn: Turn, lost: readonly SystemdHost[]): Promise<void> {
+  const unlock = span('operate/backup', 'unlock --remove-all');
+  const restic = unlock.replace('unlock --remove-all', '--no-cache --no-lock --quiet');
+  // A running backup may remove its lock after the listing.
+  const script = `r() { ${restic} "$@"; }; ids=$(r list locks); for id in $ids; do r cat lock $id || true; done`;
+  const locks = await turn.cluster.inRootShell(withRepository(turn.cluster, script));
+
+  const holder = /"exclusive": true,\s+"hostname": "(.*?)"/.exec(locks)?.[1];
+  if (lost.some(({ name }) => name === holder))
+    await undisturbed(turn, () => perform(turn, withRepository(turn.cluster, unlock)));
 }
 
 export async function lastCompleteBackup(turn: Turn): Promise<{ readonly id: string; readonly atMs: number }> {

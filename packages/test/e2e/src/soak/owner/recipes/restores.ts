@@ -6,7 +6,7 @@ import { setInDns, type Turn, withOutage } from '../site.js';
 import { perform, undisturbed } from '../terminal.js';
 import { validUsers } from './credentials.js';
 import { createCluster, rentVm } from './machines.js';
-import { backUp, lastCompleteBackup } from './repository.js';
+import { backUp, lastCompleteBackup, removeLockOf } from './repository.js';
 
 /** The last backup, with the release that it has. If it has caught a release or a restore halfway, the owner creates another. */
 async function backupBetweenReleases(turn: Turn) {
@@ -40,12 +40,14 @@ export async function restoreCluster(turn: Turn): Promise<void> {
 
   turn.wasAllDown = true;
   await withOutage(turn, async () => {
-    await Promise.all([...cluster.vms, site.lostVm].map((vm) => vm?.destroy()));
+    const lost = [...cluster.vms];
+    await Promise.all([...lost, site.lostVm].map((vm) => vm?.destroy()));
     site.lostVm = undefined;
     turn.rolledBack.push({ fromMs: backupMs, toMs: Date.now() });
     setMachines(cluster, await Promise.all([rentVm(turn), rentVm(turn), rentVm(turn)]));
 
     await inClone(cluster, block('operate/backup', 'install.sh'));
+    await removeLockOf(turn, lost);
     const printed = await perform(turn, withRepository(turn.cluster, line('operate/backup', 'restore latest')));
     const init = printed.match(/flotilla init --.*/g)?.at(-1) ?? assert.fail(`restore printed no init command:\n${printed}`);
     await perform(turn, `${init} --node-name ${cluster.vm(0).name}`);
