@@ -74,7 +74,7 @@ function scheduleProblems(view: View, status: Persisted): readonly Finding[] {
     const fix =
       runningOn === undefined
         ? `Start ${host}. If it was replaced, run "flotilla backup schedule" on a control plane, and delete the ConfigMap kube-system/${name} if this problem remains.`
-        : `The backup on ${runningOn} has not finished. Check the link to the repository, the pods' hooks, and "restic list locks". A lost machine's lock expires within 30 minutes; if that machine is off, "restic unlock --remove-all" ends the wait.`;
+        : `The backup on ${runningOn} has not finished. Check the link to the repository, the pods' hooks, and "restic list locks". A lost machine's lock expires within 30 minutes.`;
     report('BackupOverdue', `The scheduled backup on ${host} is overdue`, [], fix);
   }
 

@@ -92,6 +92,15 @@ test('while the repository is away, runs only warn, until the lock has expired',
   assert.deepEqual(records(), []);
 });
 
+test("another control plane's directory does not keep a record", async (t) => {
+  const { cp2, directory, backUp } = await setUp(t);
+  await backUp();
+  rmSync(directory, { recursive: true });
+  writeFileSync(backupFiles(cp2.state).pruneRecord(1), JSON.stringify({ pid: 1, startTicks: -1 }));
+  await runSchedules(cp2, silentReporter);
+  assert.deepEqual(backupFiles(cp2.state).pruneRecords, []);
+});
+
 test('a prune that succeeds, or finds the repository locked, leaves no record', async (t) => {
   const { bin, backUp, records } = await setUp(t);
   await backUp();

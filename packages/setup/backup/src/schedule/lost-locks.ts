@@ -13,11 +13,12 @@ import {
 } from '@flotilla/cluster';
 import type { ControlPlane } from '../access/control-plane.js';
 import { staleLockMs } from '../limits.js';
+import { NoRepositoryError } from '../locations/presence.js';
 import type { PruneRecorder } from '../locations/repository.js';
 import type { EndedProcess } from '../locations/restic-commands.js';
 import { scheduledRepository } from '../locations/scheduled-repository.js';
 import type { Reporter } from '../reporter.js';
-import type { Settings } from '../schedule-state/schedule.js';
+import type { Schedule } from '../schedule-state/schedule.js';
 import type { SharedSchedules } from '../schedule-state/shared-schedules.js';
 
 type PruneRecord = ProcessIdentity & Partial<Pick<EndedProcess, 'endedMs'>>;
@@ -44,9 +45,17 @@ export async function removeLostLocks(plane: ControlPlane, schedules: SharedSche
     const ended = endedProcesses(plane);
     if (ended.length === 0) return;
 
-    const all = (await schedules.list()).flatMap(({ settings }) => settings ?? []);
-    const hasNoLock = async ({ repository }: Settings) => (await scheduledRepository(repository, reporter)).removeLocksOf(ended);
-    const results = await Promise.allSettled(all.map(hasNoLock));
+    const hasNoLock = async ({ owner, settings }: Schedule) => {
+      if (settings === undefined) return true;
+      try {
+        return await (await scheduledRepository(settings.repository, reporter)).removeLocksOf(ended);
+      } catch (error) {
+        // Another control plane may have its repository on a disk of its own.
+        if (error instanceof NoRepositoryError && owner !== plane.host) return true;
+        throw error;
+      }
+    };
+    const results = await Promise.allSettled((await schedules.list()).map(hasNoLock));
     const failure = results.find((result) => result.status === 'rejected');
     if (failure !== undefined) throw failure.reason;
     if (results.every((result) => result.status === 'fulfilled' && result.value))
