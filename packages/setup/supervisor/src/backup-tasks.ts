@@ -54,7 +54,7 @@ export async function runBackupTasks(deps: Deps, saved: SavedCluster): Promise<v
   const { state, log, signal } = deps;
   const restoring = runWhile(deps, 'restore-volumes', () => pathExists(backupFiles(state).restore));
   await Promise.all([restoring, runSchedules(deps, saved), sweepArchives(deps)]).catch((error: unknown) => {
-    if (!signal.aborted) log.error({ err: error }, 'scheduled backups have stopped; restart this host');
+    if (!signal.aborted) log.error({ err: error }, 'failed to check for volumes to restore; restart this host');
   });
 }
 
@@ -66,7 +66,7 @@ async function sweepArchives({ state, clock, log, signal }: Deps): Promise<never
 }
 
 async function runSchedules(deps: Deps, saved: SavedCluster): Promise<never> {
-  const { state, clock, signal } = deps;
+  const { state, clock, log, signal } = deps;
   const { schedule, nextBackup } = backupFiles(state);
   const isPostponed = () => existsSync(nextBackup) && Date.parse(readFileSync(nextBackup, 'utf8')) > clock.wallMs();
 
@@ -77,13 +77,11 @@ async function runSchedules(deps: Deps, saved: SavedCluster): Promise<never> {
   let lastCheck: LastCheck | undefined;
   const steps = new ClockSteps(clock);
 
-  for (let elapsedMs = pollMs; ; elapsedMs += pollMs) {
-    await sleep(clock, pollMs, signal);
+  const poll = async (isSlowPoll: boolean) => {
     // A step of the clock makes a run due too, because the run corrects a time that the wrong clock has set.
     if (steps.hasStepped()) sharedKeyVersion = undefined;
 
     const currentKeyVersion = keyVersion();
-    const isSlowPoll = elapsedMs % takeoverPollMs === 0;
     const hints = isSlowPoll ? await readHints(deps, saved) : undefined;
     // A run also removes the lock that this host had when it lost power.
     let mayHaveLock = isSlowPoll && backupFiles(state).pruneRecords.length > 0;
@@ -99,6 +97,16 @@ async function runSchedules(deps: Deps, saved: SavedCluster): Promise<never> {
     const now = { atMs: clock.monotonicMs(), hasRestic: hasRestic() };
     if (isCheckDue(hints?.results ?? [], lastCheck, now))
       lastCheck = { ...now, wasRecorded: await runTask(deps, 'check-schedules') };
+  };
+
+  for (let elapsedMs = pollMs; ; elapsedMs += pollMs) {
+    await sleep(clock, pollMs, signal);
+    try {
+      await poll(elapsedMs % takeoverPollMs === 0);
+    } catch (err) {
+      signal.throwIfAborted();
+      log.error({ err }, 'failed to check whether a backup is due; trying again');
+    }
   }
 }
 
