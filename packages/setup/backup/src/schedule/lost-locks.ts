@@ -45,23 +45,31 @@ export async function removeLostLocks(plane: ControlPlane, schedules: SharedSche
     const ended = endedProcesses(plane);
     if (ended.length === 0) return;
 
-    const hasNoLock = async ({ owner, settings }: Schedule) => {
-      if (settings === undefined) return true;
-      try {
-        return await (await scheduledRepository(settings.repository, reporter)).removeLocksOf(ended);
-      } catch (error) {
-        // Another control plane may have its repository on a disk of its own.
-        if (error instanceof NoRepositoryError && owner !== plane.host) return true;
-        throw error;
-      }
-    };
-    const results = await Promise.allSettled((await schedules.list()).map(hasNoLock));
+    const results = await Promise.allSettled((await schedules.list()).map((one) => removeLocks(one, ended, plane, reporter)));
     const failure = results.find((result) => result.status === 'rejected');
     if (failure !== undefined) throw failure.reason;
     if (results.every((result) => result.status === 'fulfilled' && result.value))
       for (const { pid } of ended) rmSync(backupFiles(plane.state).pruneRecord(pid), { force: true });
   } catch (error) {
     reporter.warn(`failed to remove the lock of an interrupted deletion, which expires by itself: ${errorMessage(error)}`);
+  }
+}
+
+/** @returns whether the schedule's repository is known to have no lock of these processes */
+async function removeLocks(
+  { owner, settings }: Schedule,
+  ended: readonly EndedProcess[],
+  { host }: ControlPlane,
+  reporter: Reporter,
+): Promise<boolean> {
+  if (settings === undefined) return true;
+  try {
+    const repository = await scheduledRepository(settings.repository, reporter);
+    return await repository.removeLocksOf(ended);
+  } catch (error) {
+    // Another control plane may have its repository on a disk of its own.
+    if (error instanceof NoRepositoryError && owner !== host) return true;
+    throw error;
   }
 }
 
