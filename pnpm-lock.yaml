@@ -959,6 +959,9 @@ importers:
       '@flotilla/base':
         specifier: workspace:*
         version: link:../base
+      '@flotilla/config':
+        specifier: workspace:*
+        version: link:../config
       '@flotilla/http':
         specifier: workspace:*
         version: link:../http

@@ -66,11 +66,20 @@ test('loadKubeconfig accepts UTF-16, YAML 1.1 booleans, and unquoted strings tha
   assert.deepEqual({ token, insecureSkipTlsVerify }, { token: '0123', insecureSkipTlsVerify: true });
 });
 
+test('a faulty entry that the context does not use is no error', async () => {
+  const path = await written(good.replace('name: there', 'name: 2024').replace('token: secret', 'token: [1]'));
+  assert.equal((await loadKubeconfig(path)).namespace, 'team');
+});
+
 for (const [what, text, message] of [
   ['invalid YAML', '{{{', /^kubeconfig .*\/config is not YAML: yaml: line 1: unexpected end/],
   ['an empty file', '', /is not a kubeconfig/],
   ['no context', 'kind: Config', /no current-context/],
+  ['only an unnamed cluster', 'clusters: [{ name: "", cluster: { server: "https://a" } }]', /no current-context/],
   ['an unknown context', 'current-context: x', /context "x" does not exist/],
+  ['an unknown user', good.replace('user: u,', 'user: x,'), /user "x" does not exist/],
+  ['a namespace that is a number', good.replace('team', '2024'), /config: contexts\[0\].context.namespace: want a string; put/],
+  ['a token that is a number', good.replace('user: { client', 'user: { token: 123456, client'), /user.token: want a string; put/],
   ['impersonation without a user', good.replace('user: { client', 'user: { as-groups: [a], client'), /add "as"/],
   ['impersonation of a map', good.replace('user: { client', 'user: { as: {a: b}, client'), /must contain strings/],
   ['a missing CA file', good.replace('ca.crt', 'other.crt'), /cannot read a file that the kubeconfig refers to/],

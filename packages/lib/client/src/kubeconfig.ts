@@ -1,9 +1,11 @@
-import { dirname, resolve } from 'node:path';
+import { dirname } from 'node:path';
 import { isRecord } from '@flotilla/api';
 import { ConfigError, errorMessage } from '@flotilla/base';
+import { ConfigNode } from '@flotilla/config/config-node';
+import { type Content, findEntry, readContext, readUser } from '@flotilla/config/kubeconfig';
 import { type ExecConfig, parseExecConfig, parseProxyUrl } from '@flotilla/http/dial';
 import { readLimitedAsync } from '@flotilla/system';
-import { inlinePem, type KubeconfigFile, kubeconfigEntry, kubeconfigFileOf } from './kubeconfig-file.js';
+import { type KubeconfigFile, kubeconfigFileOf } from './kubeconfig-file.js';
 
 /** A list is sent as one header per value. */
 export type RequestHeaders = Record<string, string | string[]>;
@@ -88,7 +90,13 @@ export async function loadKubeconfig(path: string, options: KubeconfigOptions = 
   }
 
   const { context, anonymous = false, adjust, ...overrides } = options;
-  const connection = { ...(await connectionOf(config, path, context, anonymous)), ...overrides, source: { path, ...options } };
+  let found: ConnectionConfig;
+  try {
+    found = await connectionOf(new ConfigNode(config), dirname(path), context, anonymous);
+  } catch (error) {
+    throw new KubeconfigError(`kubeconfig ${path}: ${errorMessage(error)}`);
+  }
+  const connection = { ...found, ...overrides, source: { path, ...options } };
   return adjust?.(connection) ?? connection;
 }
 
@@ -110,46 +118,36 @@ export function sameConnection(a: ConnectionConfig, b: ConnectionConfig): boolea
 }
 
 async function connectionOf(
-  config: KubeconfigFile,
-  path: string,
+  config: ConfigNode,
+  directory: string,
   wanted: string | undefined,
   anonymous: boolean,
 ): Promise<ConnectionConfig> {
-  const contextName = wanted ?? text(config['current-context']);
-  if (contextName === undefined || contextName === '') throw new KubeconfigError(`kubeconfig ${path} has no current-context`);
-  const context = entry(config, 'context', contextName, path);
-  const cluster = entry(config, 'cluster', text(context['cluster']) ?? '', path);
-  const userName = text(context['user']);
-  const user = anonymous || userName === undefined || userName === '' ? {} : entry(config, 'user', userName, path);
-  const server = text(cluster['server']);
-  if (server === undefined || server === '')
-    throw new KubeconfigError(`kubeconfig ${path}: cluster of context "${contextName}" has no server`);
+  const contextName = wanted ?? config.text('current-context');
+  if (!contextName) throw new ConfigError('it has no current-context; choose one with "kubectl config use-context"');
+  const { cluster, userName, node: context } = readContext(config, contextName, directory);
+  const sendsCredentials = !anonymous && userName !== '';
+  const entry = sendsCredentials ? findEntry(config, 'user', userName) : new ConfigNode({});
+  if (entry === undefined) throw config.problem(`users: user "${userName}" does not exist`);
+  const user = readUser(entry, directory);
+  if (cluster.proxyUrl !== undefined) parseProxyUrl(cluster.proxyUrl, 'proxy-url');
 
-  const folder = dirname(path);
-  const tokenFile = text(user['tokenFile']) || undefined;
-  const token = tokenFile === undefined ? text(user['token']) || undefined : (await read(resolve(folder, tokenFile))).trim();
-  const connection = defined({
-    servers: server.split(',').map((one) => one.trim().replace(/\/+$/, '')),
-    ca: await pem(cluster, 'certificate-authority', folder),
-    cert: await pem(user, 'client-certificate', folder),
-    key: await pem(user, 'client-key', folder),
-    token,
-    username: text(user['username']),
-    password: text(user['password']),
-    impersonation: impersonationOf(user, `kubeconfig ${path}: user "${userName}"`),
-    serverName: text(cluster['tls-server-name']),
-    insecureSkipTlsVerify: cluster['insecure-skip-tls-verify'] === true ? true : undefined,
-    namespace: text(context['namespace']),
-    proxyUrl: text(cluster['proxy-url']) || undefined,
+  const ca = await read(cluster.ca);
+  return defined({
+    servers: cluster.server.split(',').map((one) => one.trim().replace(/\/+$/, '')),
+    ca,
+    cert: await read(user.cert),
+    key: await read(user.key),
+    token: (await read(user.token))?.trim(),
+    username: user.username,
+    password: user.password,
+    impersonation: impersonationOf(user.node.value, `user "${userName}"`),
+    exec: user.exec && parseExecConfig(user.exec, { directory, cluster: cluster.node.value, ca }),
+    serverName: cluster.serverName,
+    insecureSkipTlsVerify: cluster.skipsVerification || undefined,
+    namespace: context?.text('namespace') || undefined,
+    proxyUrl: cluster.proxyUrl,
   });
-  try {
-    if (connection.proxyUrl !== undefined) parseProxyUrl(connection.proxyUrl, 'proxy-url');
-    // As in client-go, other credentials take precedence over a plugin.
-    if (!user['exec'] || token || connection.username || connection.cert) return connection;
-    return { ...connection, exec: parseExecConfig(user['exec'], { directory: folder, cluster, ca: connection.ca }) };
-  } catch (error) {
-    throw new KubeconfigError(`kubeconfig ${path}: ${errorMessage(error)}`);
-  }
 }
 
 /** A malformed field is an error, because requests would otherwise have other permissions than intended. */
@@ -158,7 +156,7 @@ function impersonationOf(user: Fields, where: string): RequestHeaders | undefine
   const add = (header: string, field: string, value: unknown = user[field]) => {
     const values: readonly unknown[] = [value ?? []].flat().filter((one) => one !== '');
     if (values.some((one) => typeof one !== 'string'))
-      throw new KubeconfigError(`${where}: "${field}" must contain strings; quote its values`);
+      throw new ConfigError(`${where}: "${field}" must contain strings; quote its values`);
     // Node.js writes headers as Latin-1, and the API server reads them as UTF-8.
     if (values.length > 0) headers[`impersonate-${header}`] = values.map((one) => Buffer.from(String(one)).toString('latin1'));
   };
@@ -166,37 +164,21 @@ function impersonationOf(user: Fields, where: string): RequestHeaders | undefine
   add('uid', 'as-uid');
   add('group', 'as-groups');
   const extra = user['as-user-extra'] ?? {};
-  if (!isRecord(extra)) throw new KubeconfigError(`${where}: "as-user-extra" must be a map of lists`);
+  if (!isRecord(extra)) throw new ConfigError(`${where}: "as-user-extra" must be a map of lists`);
   for (const [key, values] of Object.entries(extra))
     add(`extra-${encodeURIComponent(key).toLowerCase()}`, 'as-user-extra', values);
   if (Object.keys(headers).length === 0) return undefined;
   if ('impersonate-user' in headers) return headers;
-  throw new KubeconfigError(`${where} impersonates groups, a UID or extra fields without a user name; add "as"`);
+  throw new ConfigError(`${where} impersonates groups, a UID or extra fields without a user name; add "as"`);
 }
 
-function entry(config: KubeconfigFile, kind: 'cluster' | 'user' | 'context', name: string, path: string): Fields {
-  const fields = kubeconfigEntry(config, kind, name);
-  if (fields === undefined) throw new KubeconfigError(`kubeconfig ${path}: ${kind} "${name}" does not exist`);
-  return fields;
-}
-
-/** `<field>-data` (base64) wins over `<field>` (a file), as in Kubernetes. */
-async function pem(fields: Fields, field: Parameters<typeof inlinePem>[1], folder: string): Promise<string | undefined> {
-  if (text(fields[`${field}-data`])) return inlinePem(fields, field);
-  const file = text(fields[field]);
-  return file === undefined || file === '' ? undefined : read(resolve(folder, file));
-}
-
-async function read(path: string): Promise<string> {
+async function read(content: Content | undefined): Promise<string | undefined> {
+  if (typeof content !== 'object') return content;
   try {
-    return (await readLimitedAsync(path)).toString();
+    return (await readLimitedAsync(content.path)).toString();
   } catch (error) {
-    throw new KubeconfigError(`cannot read a file that the kubeconfig refers to: ${errorMessage(error)}`);
+    throw new ConfigError(`cannot read a file that the kubeconfig refers to: ${errorMessage(error)}`);
   }
-}
-
-function text(value: unknown): string | undefined {
-  return typeof value === 'string' ? value : undefined;
 }
 
 function defined(fields: { [K in keyof ConnectionConfig]: ConnectionConfig[K] | undefined }): ConnectionConfig {

@@ -73,7 +73,8 @@ export class ConfigNode {
   }
 
   text(name: string): string | undefined {
-    return this.#typed(name, 'a string', isText);
+    const isScalar = typeof this.raw(name) !== 'object';
+    return this.#typed(name, isScalar ? 'a string; put the value in quotes' : 'a string', isText);
   }
 
   requiredText(name: string): string {

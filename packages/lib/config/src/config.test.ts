@@ -48,7 +48,7 @@ test('a word that stays a string is still a boolean in a boolean field', () => {
 
 test("a wrong value is named by its file and path, and a secret's value is not quoted", () => {
   const cases: readonly (readonly [string, (node: ConfigNode) => unknown, string])[] = [
-    ['12345', (node) => node.text('c'), 'c: want a string'],
+    ['12345', (node) => node.text('c'), 'c: want a string; put the value in quotes'],
     ['""', (node) => node.requiredText('c'), 'c: Required value'],
     ['x', (node) => node.oneOf('c', ['p', 'q']), 'c: want p or q'],
     ['x', (node) => node.number('c'), 'c: want a number'],

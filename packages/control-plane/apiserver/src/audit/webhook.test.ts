@@ -121,7 +121,7 @@ test('reads the URL, TLS settings and credentials from a webhook kubeconfig', ()
   assert.equal(withUser({ username: 'a', password: 'b' }).authorization, 'Basic YTpi');
   assert.equal(withUser({ 'client-key-data': 'a2V5' }).tls.key, 'key');
   const nowhere = testFile('nowhere.kubeconfig', '{ apiVersion: v1, kind: Config, current-context: x }');
-  assert.throws(() => readRemoteServer(nowhere), /invalid configuration: no configuration has been provided$/);
+  assert.throws(() => readRemoteServer(nowhere), /nowhere.kubeconfig: contexts: context "x" does not exist$/);
 });
 
 test('empty backend flags disable auditing', () => {

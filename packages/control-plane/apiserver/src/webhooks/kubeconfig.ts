@@ -1,7 +1,14 @@
-import { dirname, resolve } from 'node:path';
+import { dirname } from 'node:path';
 import { createSecureContext } from 'node:tls';
 import { errorMessage, type Logger } from '@flotilla/base';
-import type { ConfigNode } from '@flotilla/config';
+import {
+  type Content,
+  findEntry,
+  type KubeconfigCluster,
+  type KubeconfigUser,
+  readContext,
+  readUser,
+} from '@flotilla/config/kubeconfig';
 import { type ExecConfig, parseExecConfig, parseProxyUrl } from '@flotilla/http/dial';
 import { ConfigError } from '@flotilla/process';
 import { readConfigMapping, readConfigText } from '../config-files.js';
@@ -34,33 +41,27 @@ export interface RemoteServer {
 export function readRemoteServer(path: string, log?: Pick<Logger, 'warn'>): RemoteServer {
   // A kubeconfig may omit its apiVersion and kind.
   const config = readConfigMapping(path);
-  const current = config.text('current-context') ?? '';
-  const context = findNamedEntry(config, 'contexts', current)?.node('context');
-  // As in client-go, a kubeconfig without a current context uses its unnamed cluster and user.
-  const cluster = findNamedEntry(config, 'clusters', context?.text('cluster') ?? '')?.node('cluster');
-  const user = findNamedEntry(config, 'users', context?.text('user') ?? '')?.node('user');
-  if (context === undefined && (current !== '' || cluster === undefined))
-    throw new ConfigError(`${path}: invalid configuration: no configuration has been provided`);
-  if (cluster === undefined) throw new ConfigError(`${path}: invalid configuration: the current context names no cluster`);
-  if (!/^https?:/.test(cluster.requiredText('server')) || !URL.canParse(cluster.requiredText('server')))
+  const directory = dirname(path);
+  const { cluster, userName } = readContext(config, config.text('current-context') ?? '', directory);
+  if (!/^https?:/.test(cluster.server) || !URL.canParse(cluster.server))
     throw new ConfigError(`${path}: server must be an https:// or http:// URL`);
+  // As in client-go, a user that does not exist has no credentials.
+  const entry = findEntry(config, 'user', userName);
+  const user = entry && readUser(entry, directory);
 
-  const folder = dirname(path);
   const members = {
-    ca: pemOf(cluster, 'certificate-authority', folder),
+    ca: readContent(cluster.ca),
     allowPartialTrustChain: true,
-    cert: user === undefined ? undefined : pemOf(user, 'client-certificate', folder),
-    key: user === undefined ? undefined : pemOf(user, 'client-key', folder),
-    servername: cluster.text('tls-server-name'),
-    rejectUnauthorized: cluster.flag('insecure-skip-tls-verify') === true ? false : undefined,
+    cert: readContent(user?.cert),
+    key: readContent(user?.key),
+    servername: cluster.serverName,
+    rejectUnauthorized: cluster.skipsVerification ? false : undefined,
   };
-  let authorization = user === undefined ? undefined : authorizationOf(user, folder);
-  // As in client-go, other credentials take precedence over a plugin.
-  const exec = authorization === undefined && members.cert === undefined ? user?.node('exec') : undefined;
+  let authorization = user && authorizationOf(user);
 
   return {
-    ...proxyAndPlugin(path, cluster, exec, members.ca),
-    url: cluster.requiredText('server'),
+    ...proxyAndPlugin(path, cluster, user?.exec, members.ca),
+    url: cluster.server,
     tls: Object.fromEntries(Object.entries(members).filter(([, value]) => value !== undefined)),
     reload() {
       try {
@@ -74,7 +75,7 @@ export function readRemoteServer(path: string, log?: Pick<Logger, 'warn'>): Remo
     },
     get authorization() {
       try {
-        if (user?.text('tokenFile')) authorization = authorizationOf(user, folder) ?? authorization;
+        if (user !== undefined) authorization = authorizationOf(user) ?? authorization;
       } catch {
         // As in client-go, keep using the last token while `tokenFile` is unreadable.
       }
@@ -83,35 +84,24 @@ export function readRemoteServer(path: string, log?: Pick<Logger, 'warn'>): Remo
   };
 }
 
-function proxyAndPlugin(path: string, cluster: ConfigNode, exec: ConfigNode | undefined, ca: string | undefined) {
-  const proxyUrl = cluster.text('proxy-url');
+function proxyAndPlugin(path: string, { proxyUrl, node }: KubeconfigCluster, exec: object | undefined, ca: string | undefined) {
   try {
     return {
       ...(proxyUrl && { proxy: parseProxyUrl(proxyUrl, 'proxy-url') }),
-      ...(exec && { exec: parseExecConfig(exec.value, { directory: dirname(path), cluster: cluster.value, ca }) }),
+      ...(exec && { exec: parseExecConfig(exec, { directory: dirname(path), cluster: node.value, ca }) }),
     };
   } catch (error) {
     throw new ConfigError(`${path}: ${errorMessage(error)}`);
   }
 }
 
-export function findNamedEntry(config: ConfigNode, list: string, name: string): ConfigNode | undefined {
-  return config.nodes(list).find((node) => (node.text('name') ?? '') === name);
+export function readContent(content: Content | undefined): string | undefined {
+  return typeof content === 'object' ? readConfigText(content.path) : content;
 }
 
-/** Reads PEM from the base64 field `<member>-data`, or else from the file that `<member>` names. */
-export function pemOf(node: ConfigNode, member: string, folder: string): string | undefined {
-  const data = node.text(`${member}-data`);
-  if (data) return Buffer.from(data, 'base64').toString('utf8');
-  const path = node.text(member);
-  return path ? readConfigText(resolve(folder, path)) : undefined;
-}
-
-export function authorizationOf(user: ConfigNode, folder: string): string | undefined {
-  const path = user.text('tokenFile');
-  const token = path ? readConfigText(resolve(folder, path)).trim() : user.text('token');
+export function authorizationOf(user: KubeconfigUser): string | undefined {
+  const token = readContent(user.token)?.trim();
   if (token) return `Bearer ${token}`;
-  const name = user.text('username');
-  if (!name) return undefined;
-  return `Basic ${Buffer.from(`${name}:${user.text('password') ?? ''}`).toString('base64')}`;
+  if (user.username === undefined) return undefined;
+  return `Basic ${Buffer.from(`${user.username}:${user.password ?? ''}`).toString('base64')}`;
 }

@@ -2,9 +2,10 @@ import { dirname } from 'node:path';
 import { createSecureContext } from 'node:tls';
 import { type Clock, errorMessage, type Logger } from '@flotilla/base';
 import type { ConfigNode } from '@flotilla/config';
+import { findEntry, readUser } from '@flotilla/config/kubeconfig';
 import { readConfigMapping } from '../config-files.js';
 import { webhookKubeconfigAgeMsMax } from '../limits.js';
-import { authorizationOf, findNamedEntry, pemOf } from './kubeconfig.js';
+import { authorizationOf, readContent } from './kubeconfig.js';
 
 export interface Credential {
   readonly keyPair: { readonly cert: string; readonly key: string } | undefined;
@@ -43,25 +44,26 @@ export class WebhookCredentials {
 function readUsers(path: string): ReadonlyMap<string, Credential> {
   const config = readConfigMapping(path);
   const users = new Map(
-    config.nodes('users').map((node) => [node.requiredText('name'), credentialOf(node.node('user'), dirname(path))]),
+    config.nodes('users').map((node) => [node.requiredText('name'), credentialOf(node.section('user'), dirname(path))]),
   );
-  const current = findNamedEntry(config, 'contexts', config.text('current-context') ?? '')?.node('context');
+  const current = findEntry(config, 'context', config.text('current-context') ?? '');
   const fallback = users.get('*') ?? users.get(current?.text('user') ?? '');
   return fallback === undefined ? users : users.set('*', fallback);
 }
 
-function credentialOf(user: ConfigNode | undefined, directory: string): Credential {
-  if (user === undefined) return { keyPair: undefined, authorization: undefined };
-  const unsupported = ['exec', 'auth-provider', 'as'].find((field) => user.has(field));
-  if (unsupported !== undefined) throw user.problem(`${unsupported}: is not supported; use a client certificate or tokenFile`);
-  const cert = pemOf(user, 'client-certificate', directory);
-  const key = pemOf(user, 'client-key', directory);
-  if (!cert !== !key) throw user.problem('client-certificate and client-key must be set together');
+function credentialOf(entry: ConfigNode, directory: string): Credential {
+  const unsupported = ['exec', 'auth-provider', 'as'].find((field) => entry.has(field));
+  if (unsupported !== undefined) throw entry.problem(`${unsupported}: is not supported; use a client certificate or tokenFile`);
+
+  const user = readUser(entry, directory);
+  const cert = readContent(user.cert);
+  const key = readContent(user.key);
+  if (!cert !== !key) throw entry.problem('client-certificate and client-key must be set together');
   const keyPair = cert && key ? { cert, key } : undefined;
   try {
     if (keyPair !== undefined) createSecureContext(keyPair);
   } catch (error) {
-    throw user.problem(`client-certificate: ${errorMessage(error)}`);
+    throw entry.problem(`client-certificate: ${errorMessage(error)}`);
   }
-  return { keyPair, authorization: authorizationOf(user, directory) };
+  return { keyPair, authorization: authorizationOf(user) };
 }
