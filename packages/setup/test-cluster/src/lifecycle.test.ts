@@ -1,4 +1,4 @@
-// @test process=own
+// @test tier=all process=own
 
 // Needs its own process: it counts the process's handles and temporary files.
 import assert from 'node:assert/strict';

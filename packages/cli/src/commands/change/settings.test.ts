@@ -1,3 +1,5 @@
+// @test tier=all
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { flagOf, flagSections, type Machine, machineProcesses, ownFlags, standardPaths } from '@flotilla/cluster';

@@ -1,4 +1,4 @@
-// @test process=own
+// @test tier=all process=own
 
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';

@@ -1,3 +1,5 @@
+// @test tier=all
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { KubernetesObject, LabelSelector, Namespace, NetworkPolicy, NetworkPolicyPeer, Pod } from '@flotilla/api';

@@ -1,4 +1,4 @@
-// @test process=own bundle
+// @test tier=all process=own bundle
 
 import assert from 'node:assert/strict';
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';

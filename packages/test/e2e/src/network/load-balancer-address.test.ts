@@ -1,4 +1,4 @@
-// @test cluster=small process=one-node
+// @test tier=all cluster=small process=one-node
 
 import assert from 'node:assert/strict';
 import { eventually, fileRequires, privileged, program } from '@flotilla/testing';

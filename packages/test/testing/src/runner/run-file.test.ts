@@ -1,3 +1,5 @@
+// @test tier=all
+
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readdirSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
@@ -5,7 +7,7 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { longRun, probe, program, requires, rootUser } from '../requirements.js';
+import { probe, program, requires, rootUser } from '../requirements.js';
 import { testEnvironment } from './environment.js';
 import { formatSummary, groupByFile } from './results.js';
 import { type FileRun, type RunOptions, runFile } from './run-file.js';
@@ -100,7 +102,7 @@ test('text registered with printOnFailure is printed only after a failed test', 
   assert.deepEqual(output.match(/After the failure.*\n.*/g), ['After the failure of "bad":\nthe logs']);
 });
 
-test('a file ends after its last test, even if that test timed out and still polls', requires(longRun), async () => {
+test('a file ends after its last test, even if that test timed out and still polls', async () => {
   const result = await run(`test('waits', { timeout: 50 }, () => testing.until(() => false, 600_000));`);
   assert.deepEqual(outcomes(result), ['waits: failed', 'exited with 1: failed']);
   assert.match(result.output, /keep the process alive: .*Timeout/);
@@ -141,7 +143,7 @@ test('a daemon does not outlive the sandbox', namespaces, async () => {
   await assert.rejects(once(connect(socket), 'connect'), { code: 'ECONNREFUSED' });
 });
 
-test('the CPU time of a batch is attributed to the file that used it', requires(longRun), async () => {
+test('the CPU time of a batch is attributed to the file that used it', async () => {
   const busy = "test('busy', () => { const start = process.cpuUsage(); while (process.cpuUsage(start).user < 300_000); });";
   const idle = "test('idle', () => {});";
   const { fileTimes } = await run([idle, busy, idle, idle]);

@@ -1,3 +1,5 @@
+// @test tier=all
+
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { ManualClock, silentLogger } from '@flotilla/base';

@@ -1,4 +1,4 @@
-// @test bundle process=own
+// @test tier=all bundle process=own
 
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
