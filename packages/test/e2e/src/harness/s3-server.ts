@@ -12,11 +12,15 @@ export async function startS3(machines: Pick<TestMachines, 'address' | 'output'>
   const address = machines.address(machine);
   const actions = ['Admin', 'Read', 'Write', 'List'];
   const config = JSON.stringify({ identities: [{ name: 'drill', credentials: [credentials], actions }] });
-  const flags = `-dir=/var/lib -ip=${address} -master.volumeSizeLimitMB=64 -volume.max=32 -s3 -s3.config=/run/s3.json`;
+  const server = `server -dir=/var/lib -ip=${address} -master.telemetry=false -master.volumeSizeLimitMB=64 -volume.max=32`;
+  // Unless the filer knows the master's gRPC port, it reconnects at its start, and a race then leaves the master using a whole
+  // core (seaweedfs/seaweedfs#9045, fixed in 4.21). Only a filer in a process of its own can be given that port.
+  const filer = `filer -defaultStoreDir=/var/lib -ip=${address} -master=${address}:9333.19333 -s3 -s3.config=/run/s3.json`;
   // SeaweedFS' parts connect through sockets with fixed names in /tmp, which concurrent tests must not share.
   // A private /tmp may hide the program, so copy it first.
   const script = `cp "$(command -v weed)" /run; echo '${config}' >/run/s3.json; mount -t tmpfs tmpfs /tmp
-    setsid /run/weed server -master.telemetry=false ${flags} </dev/null >/run/weed.log 2>&1 &`;
+    setsid /run/weed ${server} </dev/null >/run/weed.log 2>&1 &
+    setsid /run/weed ${filer} </dev/null >/run/weed-filer.log 2>&1 &`;
   await machines.output(machine, 'unshare', '--mount', 'sh', '-ec', script);
   await eventually('S3 responds', () => machines.output(machine, 'curl', '-s', `http://${address}:8333/`), startMs);
   return {
