@@ -153,7 +153,7 @@ test('the CPU time of a batch is attributed to the file that used it', async () 
   );
 });
 
-test("the last lines name the error of a suite's hook, not the tests that it cancelled", requires(longRun), async () => {
+test("the last lines name the error of a suite's hook, not the tests that it cancelled", async () => {
   const { tests } = await run("describe('suite', () => { before(() => { throw new Error('boom'); }); test('a', () => {}); });");
   assert.match(
     formatSummary([{ label: 'file', tests }])
