@@ -1,4 +1,4 @@
-// @test bundle
+// @test tier=all bundle
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';

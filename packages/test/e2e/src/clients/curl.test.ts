@@ -1,4 +1,4 @@
-// @test cluster=small process=one-node
+// @test tier=all cluster=small process=one-node
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
