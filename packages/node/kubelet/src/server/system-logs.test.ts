@@ -63,7 +63,7 @@ test('a log query reads a file or the journal, and only if it is enabled', async
     process.env['PATH'] = path;
     return rm(dir, { recursive: true });
   });
-  process.env['PATH'] = dir;
+  process.env['PATH'] = `${dir}:${path}`;
   await writeFile(join(dir, 'journalctl'), '#!/bin/sh\nshift 3; echo "$@"\n', { mode: 0o755 });
   await writeFile(join(dir, 'app.log'), 'a line\n');
   const get = async (query: string, allowsQuery = true) => {
@@ -85,6 +85,6 @@ test('a log query reads a file or the journal, and only if it is enabled', async
 
   await writeFile(join(dir, 'journalctl'), '#!/bin/sh\nexec sleep 600\n');
   const { timeout } = AbortSignal;
-  t.mock.method(AbortSignal, 'timeout', () => timeout.call(AbortSignal, 10));
+  t.mock.method(AbortSignal, 'timeout', () => timeout.call(AbortSignal, 200));
   assert.match(await get('query=a'), /^200 \n\[incomplete: the query took over 30 s/);
 });
