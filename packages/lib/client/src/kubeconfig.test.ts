@@ -82,6 +82,11 @@ for (const [what, text, message] of [
   ['a token that is a number', good.replace('user: { client', 'user: { token: 123456, client'), /user.token: want a string; put/],
   ['impersonation without a user', good.replace('user: { client', 'user: { as-groups: [a], client'), /add "as"/],
   ['impersonation of a map', good.replace('user: { client', 'user: { as: {a: b}, client'), /must contain strings/],
+  [
+    'only an auth-provider',
+    good.replace(/user: \{ client.*?\}/, 'user: { auth-provider: { name: oidc } }'),
+    /use an exec plugin/,
+  ],
   ['a missing CA file', good.replace('ca.crt', 'other.crt'), /cannot read a file that the kubeconfig refers to/],
 ] as const) {
   test(`throws a descriptive KubeconfigError for ${what}`, async () => {

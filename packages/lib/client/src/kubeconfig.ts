@@ -1,5 +1,4 @@
 import { dirname } from 'node:path';
-import { isRecord } from '@flotilla/api';
 import { ConfigError, errorMessage } from '@flotilla/base';
 import { ConfigNode } from '@flotilla/config/config-node';
 import { type Content, findEntry, readContext, readUser } from '@flotilla/config/kubeconfig';
@@ -61,8 +60,6 @@ interface KubeconfigSource extends KubeconfigOptions {
 export class KubeconfigError extends ConfigError {
   override readonly name = 'KubeconfigError';
 }
-
-type Fields = Readonly<Record<string, unknown>>;
 
 /**
  * Reads a kubeconfig file. Relative paths in it are relative to the file.
@@ -141,35 +138,13 @@ async function connectionOf(
     token: (await read(user.token))?.trim(),
     username: user.username,
     password: user.password,
-    impersonation: impersonationOf(user.node.value, `user "${userName}"`),
+    impersonation: user.impersonation,
     exec: user.exec && parseExecConfig(user.exec, { directory, cluster: cluster.node.value, ca }),
     serverName: cluster.serverName,
     insecureSkipTlsVerify: cluster.skipsVerification || undefined,
     namespace: context?.text('namespace') || undefined,
     proxyUrl: cluster.proxyUrl,
   });
-}
-
-/** A malformed field is an error, because requests would otherwise have other permissions than intended. */
-function impersonationOf(user: Fields, where: string): RequestHeaders | undefined {
-  const headers: RequestHeaders = {};
-  const add = (header: string, field: string, value: unknown = user[field]) => {
-    const values: readonly unknown[] = [value ?? []].flat().filter((one) => one !== '');
-    if (values.some((one) => typeof one !== 'string'))
-      throw new ConfigError(`${where}: "${field}" must contain strings; quote its values`);
-    // Node.js writes headers as Latin-1, and the API server reads them as UTF-8.
-    if (values.length > 0) headers[`impersonate-${header}`] = values.map((one) => Buffer.from(String(one)).toString('latin1'));
-  };
-  add('user', 'as');
-  add('uid', 'as-uid');
-  add('group', 'as-groups');
-  const extra = user['as-user-extra'] ?? {};
-  if (!isRecord(extra)) throw new ConfigError(`${where}: "as-user-extra" must be a map of lists`);
-  for (const [key, values] of Object.entries(extra))
-    add(`extra-${encodeURIComponent(key).toLowerCase()}`, 'as-user-extra', values);
-  if (Object.keys(headers).length === 0) return undefined;
-  if ('impersonate-user' in headers) return headers;
-  throw new ConfigError(`${where} impersonates groups, a UID or extra fields without a user name; add "as"`);
 }
 
 async function read(content: Content | undefined): Promise<string | undefined> {

@@ -24,8 +24,8 @@ export interface KubeconfigUser {
   readonly password: string | undefined;
   /** The credential plugin, unless the user has other credentials, which take precedence as in client-go. */
   readonly exec: object | undefined;
-  /** The whole entry, for the fields that only some callers support. */
-  readonly node: ConfigNode;
+  /** The `Impersonate-*` headers of every request. A list is sent as one header per value. */
+  readonly impersonation: Record<string, string[]> | undefined;
 }
 
 export interface KubeconfigContext {
@@ -81,15 +81,39 @@ export function readUser(node: ConfigNode, directory: string): KubeconfigUser {
   const token = fileOf(node, 'tokenFile', directory) ?? (node.text('token') || undefined);
   const username = node.text('username') || undefined;
   const hasCredentials = cert !== undefined || token !== undefined || username !== undefined;
+  const exec = hasCredentials ? undefined : node.mapping('exec');
+  if (!hasCredentials && exec === undefined && node.has('auth-provider'))
+    throw node.problem('auth-provider: is not supported; use an exec plugin such as kubelogin, a token or a client certificate');
+
   return {
     cert,
     key: pemOf(node, 'client-key', directory),
     token,
     username,
     password: node.text('password'),
-    exec: hasCredentials ? undefined : node.mapping('exec'),
-    node,
+    exec,
+    impersonation: impersonationOf(node),
   };
+}
+
+/** A malformed field is an error, because requests would otherwise have other permissions than intended. */
+function impersonationOf(user: ConfigNode): KubeconfigUser['impersonation'] {
+  const headers: Record<string, string[]> = {};
+  const add = (header: string, node: ConfigNode, field: string) => {
+    const values: readonly unknown[] = [node.raw(field) ?? []].flat().filter((one) => one !== '');
+    if (values.some((one) => typeof one !== 'string')) throw node.problem(`${field}: must contain strings; quote its values`);
+    // Node.js writes headers as Latin-1, and the API server reads them as UTF-8.
+    if (values.length > 0) headers[`impersonate-${header}`] = values.map((one) => Buffer.from(String(one)).toString('latin1'));
+  };
+  add('user', user, 'as');
+  add('uid', user, 'as-uid');
+  add('group', user, 'as-groups');
+  const extra = user.section('as-user-extra');
+  for (const key of extra.names()) add(`extra-${encodeURIComponent(key).toLowerCase()}`, extra, key);
+
+  if (Object.keys(headers).length === 0) return undefined;
+  if ('impersonate-user' in headers) return headers;
+  throw user.problem('as: is missing, but groups, a UID or extra fields are impersonated; add "as"');
 }
 
 /** `<field>-data`, in base64, wins over the file that `<field>` names. */

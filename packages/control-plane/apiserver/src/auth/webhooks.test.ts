@@ -129,6 +129,23 @@ test("a webhook's tokenFile is read again after it has been rotated", () => {
   assert.equal(server.authorization, 'Bearer second');
 });
 
+test('a webhook is called as the user whom its kubeconfig impersonates', async () => {
+  const user = { token: 't', as: 'ann', 'as-uid': '7', 'as-groups': ['dev', 'ops'], 'as-user-extra': { 'a/b': ['c'] } };
+  const file = testFile('impersonating.kubeconfig', hook.kubeconfig('/', user));
+  const verdict = authorizerOf('--authorization-mode=Webhook', `--authorization-webhook-config-file=${file}`);
+  respond({ allowed: true });
+  assert.equal(await verdict('one'), 'allow');
+  const sent = ['user', 'uid', 'group', 'extra-a%2fb'].map((name) => hook.lastHeaders[`impersonate-${name}`]);
+  assert.deepEqual(sent, [['ann'], ['7'], ['dev', 'ops'], ['c']]);
+});
+
+test("a webhook's auth-provider is an error, unless other credentials take precedence", () => {
+  const read = (user: object) =>
+    readRemoteServer(testFile('provider.kubeconfig', hook.kubeconfig('/', { 'auth-provider': { name: 'oidc' }, ...user })));
+  assert.throws(() => read({}), /provider.kubeconfig: users\[0\].user.auth-provider: is not supported; use an exec plugin/);
+  assert.equal(read({ token: 't' }).authorization, 'Bearer t');
+});
+
 function authorizerOf(...argv: string[]) {
   const command = new Command();
   addAuthorizationFlags(command);

@@ -23,6 +23,8 @@ export class WebhookServer {
   readonly reviews: Loose[] = [];
   /** The Authorization header of each review. */
   readonly authorizations: (string | undefined)[] = [];
+  /** The headers of the last request, with a value for each line. */
+  lastHeaders: NodeJS.Dict<string[]> = {};
   /** The `traceparent` headers of the requests received. */
   readonly traceparents: unknown[] = [];
   answer: Answerer = () => ({ allowed: true });
@@ -44,6 +46,7 @@ export class WebhookServer {
         const review = parseJson(Buffer.concat(chunks).toString()) as Loose;
         hook.reviews.push(review);
         hook.authorizations.push(request.headers.authorization);
+        hook.lastHeaders = request.headersDistinct;
         hook.traceparents.push(request.headers['traceparent']);
         const answer = await hook.answer(review, request.url ?? '');
         if (answer === 'reset') return void request.socket.destroy();

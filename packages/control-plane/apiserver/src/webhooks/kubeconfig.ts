@@ -27,6 +27,7 @@ export interface RemoteServer {
   };
   /** The value of the Authorization header. Read it for each request: a `tokenFile` may be rotated. */
   readonly authorization: string | undefined;
+  readonly impersonation?: KubeconfigUser['impersonation'];
   readonly exec?: ExecConfig;
   /** `proxy-url`, which replaces the proxy variables. */
   readonly proxy?: URL;
@@ -62,6 +63,7 @@ export function readRemoteServer(path: string, log?: Pick<Logger, 'warn'>): Remo
   return {
     ...proxyAndPlugin(path, cluster, user?.exec, members.ca),
     url: cluster.server,
+    impersonation: user?.impersonation,
     tls: Object.fromEntries(Object.entries(members).filter(([, value]) => value !== undefined)),
     reload() {
       try {

@@ -7,7 +7,7 @@ import type { Dispatcher } from 'undici';
 const requestsMax = 10;
 
 export interface Post {
-  readonly headers: Readonly<Record<string, string>>;
+  readonly headers: Readonly<Record<string, string | string[]>>;
   readonly body: string;
   readonly signal?: AbortSignal;
   /** The address to dial, if it is not that of the URL, as for a Service. */

@@ -45,7 +45,7 @@ export class RemoteClient {
     const credential = running && (await (request.signal ? unlessAborted(running, request.signal) : running));
     if (credential?.cert !== this.#cert) this.#reconnect(credential);
     const authorization = credential?.token === undefined ? this.#server.authorization : `Bearer ${credential.token}`;
-    const headers = { ...request.headers, ...(authorization && { authorization }) };
+    const headers = { ...request.headers, ...this.#server.impersonation, ...(authorization && { authorization }) };
     const response = await post(this.#client, new URL(this.#server.url), { ...request, headers });
     if (response.statusCode === 401) this.#plugin?.rejected(credential);
     return response;

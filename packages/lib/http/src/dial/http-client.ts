@@ -7,7 +7,7 @@ import { basicAuthorization, isSocks } from './tunnel.js';
 
 interface Request extends Omit<Dispatcher.RequestOptions, 'origin' | 'headers'> {
   readonly origin: string;
-  readonly headers?: Readonly<Record<string, string>>;
+  readonly headers?: Readonly<Record<string, string | string[]>>;
 }
 
 /** A connection pool for servers that may be outside the cluster. It loads undici on its first request. */
