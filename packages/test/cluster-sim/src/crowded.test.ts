@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isLost, resourceTypes } from '@flotilla/api';
 import { scriptCommand } from '@flotilla/kubelet/scripted-runtime';
+import { releaseRun, requires } from '@flotilla/testing';
 import { compareCrowded } from './crowded.js';
 import { gibibyte } from './faults/oom-killer.js';
 import type { SimCluster } from './sim-cluster.js';
@@ -20,7 +21,8 @@ const roomy: CrowdedSite = {
 };
 
 for (const seed of [1, 2, 11]) {
-  test(`no workload is worse off than with Kubernetes' timing; replay with pnpm sim cluster --crowded --seed ${seed}`, async () => {
+  const title = `no workload is worse off than with Kubernetes' timing; replay with pnpm sim cluster --crowded --seed ${seed}`;
+  test(title, seed === 11 ? {} : requires(releaseRun), async () => {
     assert.equal((await compareCrowded({ seed })).violation, undefined);
   });
 }

@@ -521,16 +521,21 @@ describe('the dashboard in a real browser', () => {
     );
   });
 
-  test('the cluster map stays usable with 500 nodes', async () => {
+  // The map draws tiles above 12 nodes.
+  const manyNodes = requires(releaseRun).skip ? 20 : 500;
+  test(`the cluster map stays usable with ${manyNodes} nodes`, async () => {
     const nodes = (await cluster.client()).resource(resourceTypes.nodes);
-    for (let first = 0; first < 500; first += 10) {
+    for (let first = 0; first < manyNodes; first += 10) {
       const names = Array.from({ length: 10 }, (_, i) => `many-${first + i}`);
       await Promise.all(
         names.map((name) => nodes.create({ apiVersion: 'v1', kind: 'Node', metadata: { name, labels: { many: '' } }, spec: {} })),
       );
     }
     await page.getByRole('link', { name: 'Overview' }).click();
-    await page.locator('.tile').nth(501).waitFor();
+    await page
+      .locator('.tile')
+      .nth(manyNodes + 1)
+      .waitFor();
     assert.equal(await page.locator('.host .pods').count(), 0, 'only a selected node gets a card');
     await page.getByLabel('Filter nodes').fill('node-2');
     await page.getByRole('button', { name: /^node-2: Ready/ }).click();

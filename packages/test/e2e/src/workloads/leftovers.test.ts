@@ -13,7 +13,7 @@ const { after, before, test } = fileRequires(privileged, namespaceHosts, recentK
  * counted exactly; `scripts/test release` runs more to find rare races.
  */
 const rounds = requires(releaseRun).skip ? 2 : 5;
-const podsPerRound = requires(releaseRun).skip ? 30 : 100;
+const podsPerRound = requires(releaseRun).skip ? 10 : 100;
 let cluster: TestCluster;
 
 before(

@@ -32,10 +32,10 @@ async function run(request: SimulationRequest): Promise<SimulationReply> {
 }
 
 for (const [members, seeds, tier] of [
-  [3, seedsFrom(1, 25), longRun],
-  [5, seedsFrom(1, 8), longRun],
-  [3, seedsFrom(26, 75), releaseRun],
-  [5, seedsFrom(9, 22), releaseRun],
+  [3, seedsFrom(1, 12), longRun],
+  [5, seedsFrom(1, 4), longRun],
+  [3, seedsFrom(13, 88), releaseRun],
+  [5, seedsFrom(5, 26), releaseRun],
 ] as const) {
   test(
     `a cluster of ${members} members keeps all invariants under random faults, from seed ${seeds[0]}`,
@@ -59,8 +59,8 @@ for (const [members, seeds, tier] of [
 }
 
 for (const [seeds, tier] of [
-  [seedsFrom(1, 10), longRun],
-  [seedsFrom(11, 30), releaseRun],
+  [seedsFrom(1, 5), longRun],
+  [seedsFrom(6, 35), releaseRun],
 ] as const)
   test(`a cluster keeps all invariants under an operator's faults, from seed ${seeds[0]}`, requires(tier), async () => {
     for (const seed of seeds) {

@@ -34,7 +34,8 @@ async function play(t: TestContext, seed: number, releases: number): Promise<voi
 }
 
 describe('the site serves exactly the last good release, and no claim is lost', { concurrency: true }, () => {
-  for (const seed of [firstSeed, firstSeed + 1]) test(`in 4 releases of seed ${seed}`, (t) => play(t, seed, 4));
+  test(`in 4 releases of seed ${firstSeed}`, (t) => play(t, firstSeed, 4));
+  test(`in 4 releases of seed ${firstSeed + 1}`, requires(releaseRun), (t) => play(t, firstSeed + 1, 4));
   // Together, these make 200 releases.
   for (let seed = firstSeed + 2; seed < firstSeed + 10; seed++)
     test(`in 25 releases of seed ${seed}`, requires(releaseRun), (t) => play(t, seed, 25));
