@@ -133,42 +133,50 @@ describe('fault tolerance under continuous writes', () => {
     });
   }
 
-  test('two of three store members gone: writes and quorum reads are refused clearly; service resumes when one returns', async () => {
-    const stores = (await cluster.processes()).filter(({ component }) => component === 'store');
-    const [first, second, third] = stores as [ProcessStatus, ProcessStatus, ProcessStatus];
-    await writer.atFullSpeed(async () => {
-      assert.equal((await cluster.flotilla('stop', first.name)).code, 0);
-      assert.equal((await cluster.flotilla('stop', second.name)).code, 0);
-    });
-    const refused = async (what: string, call: () => Promise<unknown>) =>
-      eventually(`${what} is refused`, async () => {
-        const error = await call().then(
-          () => assert.fail(`${what} went through`),
-          (thrown: unknown) => thrown,
-        );
-        assert.ok(error instanceof StatusError, String(error));
-        assert.ok([500, 503, 504].includes(error.code), `${error.code} ${error.message}`);
-        assert.match(error.message, /etcdserver|store|quorum|leader|timed? ?out|timeout/i);
+  test(
+    'two of three store members gone: writes and quorum reads are refused clearly; service resumes when one returns',
+    requires(releaseRun),
+    async () => {
+      const stores = (await cluster.processes()).filter(({ component }) => component === 'store');
+      const [first, second, third] = stores as [ProcessStatus, ProcessStatus, ProcessStatus];
+      await writer.atFullSpeed(async () => {
+        assert.equal((await cluster.flotilla('stop', first.name)).code, 0);
+        assert.equal((await cluster.flotilla('stop', second.name)).code, 0);
       });
-    const object: ConfigMap = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'refused', namespace: writer.namespace } };
-    await refused('a write', () => client.resource<ConfigMap>(kinds.configMaps).create(object));
-    await refused('a quorum read', () => client.resource<ConfigMap>(kinds.configMaps).list({ namespace: writer.namespace }));
-    const env = { ...(await cluster.environment()), ETCDCTL_ENDPOINTS: `https://${third.address}` };
-    await assert.rejects(
-      output('etcdctl', ['--command-timeout=3s', 'get', '/registry', '--prefix', '--limit=1'], { env }),
-      /context deadline exceeded|no leader/,
-    );
-    const local = await output('etcdctl', ['get', '/registry', '--prefix', '--limit=1', '--keys-only', '--consistency=s'], {
-      env,
-    });
-    assert.match(local, /^\/registry\//, 'a serializable read is answered by the member that is left');
-    await why.names('a lost quorum', /no quorum|store-1 is stopped/);
-    const resumedMs = performance.now();
-    assert.equal((await cluster.flotilla('start', first.name)).code, 0);
-    await eventually('writes resume', () => assert.ok(writer.countSince(resumedMs) > 10));
-    assert.equal((await cluster.flotilla('start', second.name)).code, 0);
-    await cluster.allHealthy();
-  });
+      const refused = async (what: string, call: () => Promise<unknown>) =>
+        eventually(`${what} is refused`, async () => {
+          const error = await call().then(
+            () => assert.fail(`${what} went through`),
+            (thrown: unknown) => thrown,
+          );
+          assert.ok(error instanceof StatusError, String(error));
+          assert.ok([500, 503, 504].includes(error.code), `${error.code} ${error.message}`);
+          assert.match(error.message, /etcdserver|store|quorum|leader|timed? ?out|timeout/i);
+        });
+      const object: ConfigMap = {
+        apiVersion: 'v1',
+        kind: 'ConfigMap',
+        metadata: { name: 'refused', namespace: writer.namespace },
+      };
+      await refused('a write', () => client.resource<ConfigMap>(kinds.configMaps).create(object));
+      await refused('a quorum read', () => client.resource<ConfigMap>(kinds.configMaps).list({ namespace: writer.namespace }));
+      const env = { ...(await cluster.environment()), ETCDCTL_ENDPOINTS: `https://${third.address}` };
+      await assert.rejects(
+        output('etcdctl', ['--command-timeout=3s', 'get', '/registry', '--prefix', '--limit=1'], { env }),
+        /context deadline exceeded|no leader/,
+      );
+      const local = await output('etcdctl', ['get', '/registry', '--prefix', '--limit=1', '--keys-only', '--consistency=s'], {
+        env,
+      });
+      assert.match(local, /^\/registry\//, 'a serializable read is answered by the member that is left');
+      await why.names('a lost quorum', /no quorum|store-1 is stopped/);
+      const resumedMs = performance.now();
+      assert.equal((await cluster.flotilla('start', first.name)).code, 0);
+      await eventually('writes resume', () => assert.ok(writer.countSince(resumedMs) > 10));
+      assert.equal((await cluster.flotilla('start', second.name)).code, 0);
+      await cluster.allHealthy();
+    },
+  );
 
   test('an emptied store member replaces itself, and recover restores the quorum after two have lost their data', async () => {
     const flotilla = async (...args: Parameters<typeof cluster.flotilla>) => {

@@ -8,7 +8,7 @@ import { text } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
 import type { TLSSocket } from 'node:tls';
 import { type Pebble, startPebble } from '@flotilla/process/testing';
-import { eventually, fileRequires, isolatedNetwork, program } from '@flotilla/testing';
+import { eventually, fileRequires, isolatedNetwork, program, releaseRun, requires } from '@flotilla/testing';
 import { TestMachines } from '../harness/machines.js';
 import { machineHosts } from '../harness/requirements.js';
 
@@ -107,7 +107,7 @@ test("the store's quota and the time of a manual backup are published for the wa
 });
 
 // The tests above use part of the time until the renewal.
-test("a certificate's renewal under load fails no request", async (t) => {
+test("a certificate's renewal under load fails no request", requires(releaseRun), async (t) => {
   const first = await visit('n1', 'shop.test');
   const keptAlive = new Agent({ keepAlive: true, maxCachedSessions: 0 });
   const waiting = new Set(names);

@@ -1,4 +1,4 @@
-// @test tier=all cluster=small
+// @test tier=release cluster=small
 
 import { whyNoContainerd } from '@flotilla/kubelet/testing';
 import { fileRequires } from '@flotilla/testing';
