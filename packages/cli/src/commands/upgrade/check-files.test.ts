@@ -19,6 +19,25 @@ test('the check before an upgrade reads the token file of the API server', async
   await assert.rejects(check(), /tokens\.csv/);
 });
 
+test("the check before an upgrade reads the audit policy and the audit webhook's kubeconfig, if a start would", async () => {
+  const [policy, webhook] = [join(directory, 'policy.json'), join(directory, 'audit.kubeconfig')];
+  const policyFlag = `--audit-policy-file=${policy}`;
+  const webhookFlag = `--audit-webhook-config-file=${webhook}`;
+  const check = async (...flags: string[]) =>
+    checkDaemon(await loadDaemon('apiserver'), ['--etcd-servers=http://127.0.0.1:2379', ...flags], 'checkFiles');
+  const write = (level: string, user: object) => {
+    writeFileSync(policy, JSON.stringify({ apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules: [{ level }] }));
+    writeFileSync(webhook, JSON.stringify({ clusters: [{ cluster: { server: 'https://audit.invalid' } }], users: [{ user }] }));
+  };
+  write('Metadata', { token: 't' });
+  assert.deepEqual(await check(policyFlag, webhookFlag), []);
+  write('Metadata', { 'auth-provider': { name: 'oidc' } });
+  await assert.rejects(check(policyFlag, webhookFlag), /audit\.kubeconfig: .*auth-provider/);
+  write('Everything', { 'auth-provider': { name: 'oidc' } });
+  await assert.rejects(check(policyFlag, '--audit-log-path=-'), /policy\.json/);
+  for (const flag of [policyFlag, webhookFlag]) assert.deepEqual(await check(flag), []);
+});
+
 test("the check before an upgrade reads the kubelet's drop-in files", async () => {
   const dropIns = join(directory, 'kubelet.d');
   mkdirSync(dropIns);
