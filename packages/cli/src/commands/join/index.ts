@@ -210,7 +210,7 @@ async function readPlan(argument: string | undefined, flags: Flags, { join: fiel
     if (byToken !== undefined && byToken !== null)
       throw new ConfigError('--discovery-file replaces the endpoint, the discovery token and the CA hash; give one or the other');
 
-    const { info, token: inFile } = await discoverByFile(file);
+    const { info, token: inFile } = await discoverByFile(file, bootstrapToken !== undefined);
     const token = bootstrapToken ?? inFile;
     if (token === undefined) throw new ConfigError(`--tls-bootstrap-token is required, because ${file} has no token`);
     return {

@@ -38,6 +38,14 @@ test('selects the most specific user for a host, and follows valid edits', () =>
   }
 });
 
+test('refuses a plugin and every field of impersonation', () => {
+  for (const field of ['exec', 'auth-provider', 'as', 'as-uid', 'as-groups', 'as-user-extra'])
+    assert.throws(
+      () => new WebhookCredentials(write([{ name: '*', user: { [field]: 'x' } }])),
+      new RegExp(`${field}: is not supported`),
+    );
+});
+
 test("an admission webhook receives the certificate and token of its plugin's kubeconfig", async (t) => {
   const server = createServer({ ...serverPair, ca: testCa, requestCert: true }, async (request, response) => {
     const review: Loose = await json(request);

@@ -51,8 +51,10 @@ function readUsers(path: string): ReadonlyMap<string, Credential> {
   return fallback === undefined ? users : users.set('*', fallback);
 }
 
+const unsupportedFields = ['exec', 'auth-provider', 'as', 'as-uid', 'as-groups', 'as-user-extra'];
+
 function credentialOf(entry: ConfigNode, directory: string): Credential {
-  const unsupported = ['exec', 'auth-provider', 'as'].find((field) => entry.has(field));
+  const unsupported = unsupportedFields.find((field) => entry.has(field));
   if (unsupported !== undefined) throw entry.problem(`${unsupported}: is not supported; use a client certificate or tokenFile`);
 
   const user = readUser(entry, directory);

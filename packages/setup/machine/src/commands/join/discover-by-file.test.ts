@@ -8,11 +8,11 @@ import { discoverByFile } from './discover-by-file.js';
 const info = { server: 'https://api:6443', ca: '-----BEGIN CERTIFICATE-----\nAA==\n-----END CERTIFICATE-----\n' };
 const cluster = { server: info.server, 'certificate-authority-data': btoa(info.ca) };
 
-function discover(t: TestContext, text: string) {
+function discover(t: TestContext, text: string, hasToken = false) {
   const directory = mkdtempSync(join(tmpdir(), 'flotilla-'));
   t.after(() => rmSync(directory, { recursive: true }));
   writeFileSync(join(directory, 'kubeconfig'), text);
-  return discoverByFile(join(directory, 'kubeconfig'));
+  return discoverByFile(join(directory, 'kubeconfig'), hasToken);
 }
 
 function kubeconfig(own: object, user: object = { token: 'secret' }): string {
@@ -42,6 +42,12 @@ test('a file that does not let the server be verified is refused', async (t) => 
     await assert.rejects(discover(t, JSON.stringify({ clusters })), /has no server with certificate-authority-data/);
   await assert.rejects(discover(t, ''), /has no server with certificate-authority-data/);
   await assert.rejects(discoverByFile('https://files.invalid/kubeconfig'), /URLs are not supported/);
+});
+
+test("the file's user is not read if a token is given", async (t) => {
+  const text = kubeconfig(cluster, { 'auth-provider': { name: 'oidc' } });
+  assert.deepEqual(await discover(t, text, true), { info, token: undefined });
+  await assert.rejects(discover(t, text), /auth-provider/);
 });
 
 test('a proxy and a credential plugin are ignored with a warning', async (t) => {

@@ -8,9 +8,13 @@ import { type ClusterInfo, parseClusterInfo } from '../../config/tokens/cluster-
 
 /**
  * Reads the server and CA from a kubeconfig, and its user's token if it has one.
+ * @param hasToken whether a token is given elsewhere, so that the file's user is not read
  * @throws ConfigError
  */
-export async function discoverByFile(path: string): Promise<{ readonly info: ClusterInfo; readonly token: string | undefined }> {
+export async function discoverByFile(
+  path: string,
+  hasToken = false,
+): Promise<{ readonly info: ClusterInfo; readonly token: string | undefined }> {
   try {
     if (/^https?:\/\//.test(path)) throw new Error('URLs are not supported; download the file and name its path');
     const kubeconfig = decodeYaml(readLimited(path));
@@ -20,7 +24,7 @@ export async function discoverByFile(path: string): Promise<{ readonly info: Clu
     if (!isRecord(config) || !config['current-context'])
       return { info: parseClusterInfo({ kubeconfig }, path), token: undefined };
 
-    const { servers, ca, token, exec, proxyUrl } = await loadKubeconfig(path);
+    const { servers, ca, token, exec, proxyUrl } = await loadKubeconfig(path, { anonymous: hasToken });
     const [server] = servers;
     if (exec !== undefined || proxyUrl !== undefined)
       console.error(`Warning: ignoring exec and proxy-url in ${path}; a machine joins directly, with a token`);
