@@ -1,4 +1,4 @@
-// @test tier=release cluster=small
+// @test tier=all cluster=small
 
 import { whyNoContainerd } from '@flotilla/kubelet/testing';
 import { fileRequires } from '@flotilla/testing';

@@ -1,4 +1,4 @@
-// @test tier=release cluster=small
+// @test tier=all cluster=small
 
 import assert from 'node:assert/strict';
 import { eventually, fileRequires } from '@flotilla/testing';

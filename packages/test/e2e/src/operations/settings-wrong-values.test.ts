@@ -86,7 +86,7 @@ describe('wrong settings on a machine with a site', () => {
     assert.match(await change('--dry-run --set "loadBalancerAddresses=[10.77.0.200/30]"'), /Warning: ports 80 and 443/);
   });
 
-  test('a setting that closes a port is taken back by its machine', requires(releaseRun), async () => {
+  test('a setting that closes a port is taken back by its machine', async () => {
     assert.match(await assertSurvives(mistakes[1] ?? ''), /cp1 has returned to its earlier settings: the check "ports" fails/);
   });
 
