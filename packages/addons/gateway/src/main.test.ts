@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { Agent, type IncomingMessage, type RequestListener } from 'node:http';
 import { connect, createServer as createHttp2Server } from 'node:http2';
-import { request as askSecurely } from 'node:https';
+import { request as askSecurely, Agent as SecureAgent } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import { connect as connectTcp } from 'node:net';
 import { after, before, test } from 'node:test';
@@ -211,7 +211,7 @@ test('an upgrade request pipelined after a pending request closes that connectio
   assert.equal((await get('nobody.test')).code, 404);
 });
 
-test('selects the certificate by SNI, reloads it when its Secret changes, and serves HTTP/2', async () => {
+test('selects the certificate by SNI, reloads it when its Secret changes, and serves HTTP/2', async (t) => {
   const secretOf = (commonName: string) => gateway.certificate(commonName, 'safe.test');
   const { host, authority } = gateway;
   const made = cluster.storage.create(kinds.secrets, 'default', {
@@ -223,14 +223,14 @@ test('selects the certificate by SNI, reloads it when its Secret changes, and se
     await startPod((request, response) => response.end(`${request.headers['x-forwarded-proto']} ${request.headers.host}`)),
   ]);
   letIn('safe', 'safe.test', 'safe', { tls: [{ hosts: ['safe.test'], secretName: 'safe' }] });
-  const nameOf = async (servername: string) => {
+  const nameOf = async (servername: string, agent: SecureAgent | false = false) => {
     const request = askSecurely({
       host,
       port: 8_443,
       servername,
       headers: { host: servername },
       rejectUnauthorized: false,
-      agent: false,
+      agent,
     }).end();
     const [answer] = (await once(request, 'response')) as [IncomingMessage];
     const name = (answer.socket as TLSSocket).getPeerCertificate().subject.CN;
@@ -238,8 +238,12 @@ test('selects the certificate by SNI, reloads it when its Secret changes, and se
   };
   await eventually('its own certificate is served', async () => (await nameOf('safe.test')) === 'first: https safe.test');
   assert.match(await nameOf('else.test'), /^gateway: no Ingress/);
+  const keptAlive = new SecureAgent({ keepAlive: true });
+  t.after(() => keptAlive.destroy());
+  assert.equal(await nameOf('safe.test', keptAlive), 'first: https safe.test');
   cluster.storage.update(kinds.secrets, 'default', 'safe', { ...made, data: secretOf('second') }, false);
   await eventually('the next one is', async () => (await nameOf('safe.test')).startsWith('second: '));
+  assert.equal(await nameOf('safe.test', keptAlive), 'first: https safe.test', 'an open connection keeps working');
 
   const session = connect(`https://${host}:8443`, { servername: 'safe.test', ca: authority.pair.cert });
   const stream = session.request({ ':path': '/', ':authority': 'safe.test' });
