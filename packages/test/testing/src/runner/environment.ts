@@ -31,6 +31,7 @@ export function testEnvironment(given: NodeJS.ProcessEnv, tier: Tier, isDisposab
   return {
     ...Object.fromEntries(entries.filter(([name]) => !userSettings.test(name) && !downloadSettings.test(name))),
     LC_ALL: 'C.UTF-8', // fix the locale, because tests match the messages of system programs
+    GOGC: '400', // tests start kubectl thousands of times, and it takes a fifth less CPU time with fewer collections
     FLOTILLA_TEST_HOST_ENV: JSON.stringify(forDownloads),
     ...(tier === 'default' && { FLOTILLA_TEST_QUICK: '1' }),
     ...(tier === 'all' && { FLOTILLA_TEST_SKIP_RELEASE: '1' }),
