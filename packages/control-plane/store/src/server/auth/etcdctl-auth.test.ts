@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import test from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { longRun, program, requires } from '@flotilla/testing';
+import { longRun, program, releaseRun, requires } from '@flotilla/testing';
 import { serveForTest, testTls } from '../../testing/serve-for-test.js';
 import { startEtcd } from '../../testing/start-etcd.js';
 
@@ -27,7 +27,7 @@ test('etcdctl auth commands against the store match the golden file', options, a
 
 test('etcdctl auth commands against etcd match the golden file', {
   ...options,
-  ...requires(longRun, program('etcd', 'etcdctl')),
+  ...requires(releaseRun, program('etcd', 'etcdctl')),
 }, async () => {
   const etcd = await startEtcd();
   try {
