@@ -57,7 +57,7 @@ async function start(
   cluster: TestCluster,
   env: Readonly<Record<string, string>> = {},
 ): Promise<Target> {
-  const { pid } = new Daemon(program, args, { env, log: join(cluster.stateDir, 'logs', `bench-${name}.log`) });
+  const { pid } = new Daemon(program, args, { env, log: join(cluster.stateDir, `bench-${name}.log`) });
   const resolver = new Resolver({ timeout: 500, tries: 1 });
   resolver.setServers([`${address}:${port}`]);
   await eventually(`${name} answers`, () => resolver.resolve4('kubernetes.default.svc.cluster.local'));
