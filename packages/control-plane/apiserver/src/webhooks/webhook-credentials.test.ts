@@ -46,6 +46,15 @@ test('refuses a plugin and every field of impersonation', () => {
     );
 });
 
+test('accepts empty groups, UID and extra fields, which impersonate nobody', () => {
+  const user = { token: 't', 'as-uid': '', 'as-groups': [], 'as-user-extra': {} };
+  const credentials = new WebhookCredentials(write([{ name: '*', user }]));
+  assert.equal(
+    credentials.find(new URL('https://a'), { clock: new ManualClock(), log: silentLogger })?.authorization,
+    'Bearer t',
+  );
+});
+
 test("an admission webhook receives the certificate and token of its plugin's kubeconfig", async (t) => {
   const server = createServer({ ...serverPair, ca: testCa, requestCert: true }, async (request, response) => {
     const review: Loose = await json(request);

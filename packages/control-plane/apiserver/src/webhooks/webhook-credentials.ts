@@ -51,11 +51,11 @@ function readUsers(path: string): ReadonlyMap<string, Credential> {
   return fallback === undefined ? users : users.set('*', fallback);
 }
 
-const unsupportedFields = ['exec', 'auth-provider', 'as', 'as-uid', 'as-groups', 'as-user-extra'];
-
 function credentialOf(entry: ConfigNode, directory: string): Credential {
-  const unsupported = unsupportedFields.find((field) => entry.has(field));
+  const unsupported = ['exec', 'auth-provider'].find((field) => entry.has(field));
   if (unsupported !== undefined) throw entry.problem(`${unsupported}: is not supported; use a client certificate or tokenFile`);
+  const impersonating = entry.has('as') ? 'as' : ['as-uid', 'as-groups', 'as-user-extra'].find((field) => !entry.isZero(field));
+  if (impersonating !== undefined) throw entry.problem(`${impersonating}: is not supported for admission webhooks; remove it`);
 
   const user = readUser(entry, directory);
   const cert = readContent(user.cert);
