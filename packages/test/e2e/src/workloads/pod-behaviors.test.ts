@@ -7,7 +7,8 @@ import { machineHosts } from '../harness/requirements.js';
 
 const needs = [systemChanges, isolatedNetwork, machineHosts, program('busybox', 'newuidmap')];
 
-// compose-settings.test.ts runs the same tests on its cluster. `all` takes the rootless one, because most of its other clusters are local.
+// compose-settings.test.ts runs the same tests on its cluster.
+// `scripts/test all` runs them only on the rootless cluster; other tests there cover pods as root.
 for (const kind of ['local', 'rootless', 'machines'] as const) {
   const tests = kind === 'rootless' ? fileRequires(...needs) : fileRequires(...needs, releaseRun);
   describePodBehaviors(tests, kind, () => startCluster(kind, { controlPlanes: 1, nodes: 1 }));
