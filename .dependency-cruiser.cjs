@@ -197,7 +197,7 @@ const spawners = [
   ...['system/src/programs/[^/]+', 'system/src/require-stdio', 'supervisor/src/processes/socket-opener'],
   // Daemons, monitors, and processes that hold a namespace or must outlive their parent.
   ...['system/src/ruleset-watch', 'kubelet/src/backup/process-pause', 'proxy/src/probes/probe-pod'],
-  'runtimes/src/builtin/(keeper-process|pod-dialer|sandbox-holder|user-namespace)',
+  'runtimes/src/builtin/(docker-dns|keeper-process|pod-dialer|sandbox-holder|user-namespace)',
   'runtimes/src/volume-access/volume-helper',
   'supervisor/src/(alerts-task|control/spawn-supervisor|hosts/(egress|etcd-relay|namespaces))',
   'supervisor/src/processes/(journal|managed-process|stop-pods)',

@@ -28,6 +28,7 @@ const programs = Object.entries(entrySources).flatMap(([specifier, file]) => {
 /** Scripts that run as separate processes, and are found through `helperProgram`. */
 const helperScripts = [
   'local/shim',
+  'builtin/docker-dns-program',
   'builtin/keeper',
   'builtin/pod-dialer-program',
   'builtin/oci/terminal-relay',

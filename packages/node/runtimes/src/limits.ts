@@ -58,3 +58,8 @@ export const volumeHelperIdleMs = 5_000;
 export const volumeHeartbeatMs = 1_000;
 /** How long mounting a share may take. mount.nfs itself can wait for minutes, or forever. */
 export const shareMountTimeoutMs = 45_000;
+/** How long Docker's DNS address in a pod waits for cluster DNS, and for the next query over TCP. */
+export const dockerDnsTimeoutMs = 10_000;
+/** How many queries over UDP, and how many TCP connections, it serves at once. They use the kubelet's memory. */
+export const dockerDnsQueriesMax = 256;
+export const dockerDnsConnectionsMax = 32;

@@ -178,6 +178,8 @@ export interface PodSandboxConfig {
   readonly annotations: Readonly<Record<string, string>>;
   /** The pod's `resolv.conf`; if undefined, the host's. */
   readonly dns: DnsConfig | undefined;
+  /** Whether Docker's DNS address, 127.0.0.11, answers in the pod. It needs `appliesCompose`. */
+  readonly hasDockerDns?: boolean;
   readonly hostPid: boolean;
   readonly hostIpc: boolean;
   /** True if the pod's containers share one PID namespace (`shareProcessNamespace`). */

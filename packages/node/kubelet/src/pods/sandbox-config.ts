@@ -1,4 +1,4 @@
-import type { Pod } from '@flotilla/api';
+import { isComposePod, type Pod } from '@flotilla/api';
 import type { PodSandboxConfig, PortMapping } from '@flotilla/runtimes';
 import { type ClusterDns, podDns, readHostDns } from '../network/dns-config.ts';
 import { kernelHostname } from '../network/hosts-file.ts';
@@ -36,6 +36,7 @@ export function sandboxConfig(
     labels: metadata.labels ?? {},
     annotations: metadata.annotations ?? {},
     dns: podDns(pod, dns, readHostDns(resolvConf), warnOfDns),
+    ...(isComposePod(pod) && spec.hostNetwork !== true && { hasDockerDns: true }),
     hostPid: spec.hostPID === true,
     hostIpc: spec.hostIPC === true,
     shareProcesses: spec.shareProcessNamespace === true,

@@ -49,6 +49,7 @@ import {
   type RuntimeFeatures,
 } from '../runtime.ts';
 import { countOomKills } from './cgroups.ts';
+import { DockerDns } from './docker-dns.ts';
 import { detachMounts, detachUnrecorded, engineOf, prepareParent, releaseBundle } from './engines.ts';
 import { HostPorts } from './host-ports.ts';
 import { programEnvironment } from './host-tools.ts';
@@ -111,6 +112,8 @@ export class BuiltinRuntime extends LocalRuntime {
   readonly #use: ImageUse;
   readonly #hostPorts: readonly HostPorts[];
   readonly #dialers = new Map<string, PodDialer>();
+  /** By sandbox ID. A promise has no value if the address could not be served. */
+  readonly #dockerDns = new Map<string, Promise<DockerDns | undefined>>();
   /**
    * The image IDs of containers and sandboxes that are still being created, by their ID. Garbage collection
    * must keep these images.
@@ -141,6 +144,9 @@ export class BuiltinRuntime extends LocalRuntime {
     await detachUnrecorded(containersDir(options.dir));
     const runtime = new BuiltinRuntime(options, images, node);
     await runtime.#applyHostPortsFor(runtime.sandboxes.list().filter(isRunning));
+    // One after the other, and in the background, because each starts a process.
+    let previous: Promise<unknown> = Promise.resolve();
+    for (const record of runtime.sandboxes.list().filter(isRunning)) previous = runtime.#serveDockerDns(record, previous);
     return runtime;
   }
 
@@ -173,6 +179,7 @@ export class BuiltinRuntime extends LocalRuntime {
       if (config.hostAddress === undefined) await this.#links.connect(record.id, holder.pid, ipsOf(record));
       if (config.shareProcesses && engine !== 'fallback') await this.#startPause({ ...record, holder }, engine);
       await this.#applyHostPortsFor([record]);
+      await this.#serveDockerDns({ ...record, holder });
       return toSandbox(record);
     } catch (error) {
       await this.removePodSandbox(record.id);
@@ -186,15 +193,43 @@ export class BuiltinRuntime extends LocalRuntime {
     if (sandbox?.state !== 'SANDBOX_READY' || sandbox.holder === undefined)
       throw new RuntimeError(`sandbox ${sandboxId} is not running`);
     if (sandbox.hostAddress !== undefined) return connectLocalhost(port);
-    const dialer = this.#dialers.get(sandboxId) ?? new PodDialer(sandbox.holder.pid, this.options.clock);
-    this.#dialers.set(sandboxId, dialer);
-    return dialer.connect(port);
+    return this.#dialerOf(sandboxId, sandbox.holder.pid).connect(port);
+  }
+
+  #dialerOf(sandboxId: string, holder: number): PodDialer {
+    return this.#dialers.getOrInsertComputed(sandboxId, () => new PodDialer(holder, this.options.clock));
+  }
+
+  /** Few programs use the address, so a pod starts without it too. */
+  #serveDockerDns(record: SandboxRecord, after: Promise<unknown> = Promise.resolve()): Promise<unknown> {
+    const { id, holder, dns, hasDockerDns, namespace, name } = record;
+    const [server] = dns?.servers ?? [];
+    if (!hasDockerDns || holder === undefined || server === undefined) return after;
+
+    const { clock, log } = this.options;
+    const connect = (port: number, host: string) => this.#dialerOf(id, holder.pid).connect(port, host);
+    const options = { holder: holder.pid, server, domain: dns?.searches[0], connect, clock };
+    const opened = after
+      .then(() => (this.#dockerDns.has(id) && isRunning(record) ? DockerDns.open(options) : undefined))
+      .catch((error: unknown) => {
+        log.warn({ pod: `${namespace}/${name}`, reason: errorMessage(error) }, 'failed to serve DNS at 127.0.0.11 in a pod');
+        return undefined;
+      });
+    this.#dockerDns.set(id, opened);
+    return opened;
+  }
+
+  async #closeDockerDns(sandboxId: string): Promise<void> {
+    const opened = this.#dockerDns.get(sandboxId);
+    this.#dockerDns.delete(sandboxId);
+    (await opened)?.close();
   }
 
   override async stopPodSandbox(sandboxId: string): Promise<void> {
+    await super.stopPodSandbox(sandboxId);
+    await this.#closeDockerDns(sandboxId);
     this.#dialers.get(sandboxId)?.close();
     this.#dialers.delete(sandboxId);
-    await super.stopPodSandbox(sandboxId);
     const sandbox = this.sandboxes.get(sandboxId);
     if (sandbox === undefined) return;
     for (const { dir, record } of this.containersOf(sandboxId)) await releaseBundle(dir, record);
@@ -320,6 +355,7 @@ export class BuiltinRuntime extends LocalRuntime {
     this.#links.close();
     this.#use.close();
     for (const ports of this.#hostPorts) ports.close();
+    await Promise.all([...this.#dockerDns.keys()].map((id) => this.#closeDockerDns(id)));
     for (const dialer of this.#dialers.values()) dialer.close();
     await super.close();
   }

@@ -13,7 +13,8 @@ export async function connectLocalhost(port: number): Promise<Socket> {
   }
 }
 
-function connectTo(host: string, port: number): Promise<Socket> {
+/** Like `connectLocalhost`, for one address. */
+export function connectTo(host: string, port: number): Promise<Socket> {
   return new Promise((resolve, reject) => {
     const socket = connect({ host, port, allowHalfOpen: true, noDelay: true });
     socket.pause();

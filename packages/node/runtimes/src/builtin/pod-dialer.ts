@@ -11,6 +11,8 @@ const program = helperProgram('pod-dialer-program', import.meta.url);
 export interface DialRequest {
   readonly id: number;
   readonly port: number;
+  /** An IP address. Default: localhost. */
+  readonly host?: string | undefined;
 }
 
 /** The helper's reply. It carries the connected socket unless `refused` is set. */
@@ -25,7 +27,7 @@ interface Waiting {
 }
 
 /**
- * Opens connections to a pod's localhost. A socket belongs to the network namespace of the process
+ * Opens connections from within a pod. A socket belongs to the network namespace of the process
  * that creates it, and Node.js cannot switch namespaces, so a helper in the pod's namespace
  * connects and passes the socket back. The helper is stopped after `dialerIdleMs` without requests.
  */
@@ -44,7 +46,7 @@ export class PodDialer {
   }
 
   /** @throws RuntimeError if the connection is refused or times out */
-  async connect(port: number): Promise<Socket> {
+  async connect(port: number, host?: string): Promise<Socket> {
     this.#cancelIdle();
     this.#child ??= this.#start();
     const id = ++this.#lastId;
@@ -54,9 +56,9 @@ export class PodDialer {
       return await new Promise<Socket>((resolve, reject) => {
         this.#waiting.set(id, { resolve, reject });
         cancel = this.#clock.after(portForwardConnectTimeoutMs, () =>
-          reject(new RuntimeError(`connect ETIMEDOUT 127.0.0.1:${port}`)),
+          reject(new RuntimeError(`connect ETIMEDOUT ${host ?? '127.0.0.1'}:${port}`)),
         );
-        child.send({ id, port } satisfies DialRequest, (error) => error !== null && reject(error));
+        child.send({ id, port, host } satisfies DialRequest, (error) => error !== null && reject(error));
       });
     } finally {
       cancel();

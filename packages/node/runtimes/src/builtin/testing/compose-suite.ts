@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
+import { createSocket } from 'node:dgram';
 import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { isolatedNetwork, program } from '@flotilla/testing';
 import { type ComposeSettings, type ContainerConfig, type ContainerSecurity, StopDeadline } from '../../runtime.ts';
 import { logTexts, pod, run, shell, untilLog } from '../../testing/runtime-contract.ts';
 import { type EngineTest, outputWith } from './subject.ts';
@@ -87,6 +89,32 @@ export function composeSuite(test: EngineTest): void {
     assert.equal(await outputIn(second.id, configOf(2)), 'xxx x x done');
     assert.equal(await outputIn(second.id, configOf(3, false)), 'x x x done');
   });
+
+  test(
+    "Docker's DNS address answers again after the kubelet has restarted, and leaves port 53 to the service",
+    async (subject, t) => {
+      const node = '169.254.1.1';
+      const dns = { servers: [node], searches: ['shop'], options: [] };
+      const sandbox = await subject.runtime.runPodSandbox({ ...pod('a'), dns, hasDockerDns: true });
+      const server = createSocket('udp4').bind(53, node);
+      t.after(() => server.close());
+      server.on('message', (query, { port, address }) => {
+        const answer = Buffer.from([0xc0, 12, 0, 1, 0, 1, 0, 0, 0, 30, 0, 4, 10, 96, 0, query.includes('shop') ? 7 : 8]);
+        const response = Buffer.concat([query, answer]);
+        response.writeUInt16BE(0x8180, 2);
+        response.writeUInt16BE(1, 6);
+        server.send(response, port, address);
+      });
+
+      const runtime = await subject.reopen();
+      const lookUp = 'until nslookup -type=a db. 127.0.0.11 2>&1 | grep 10.96; do sleep 0.1; done';
+      const config = shell(subject, `httpd -p 53 && ${lookUp}; sleep 60`);
+      await runtime.startContainer(await runtime.createContainer(sandbox.id, config));
+      await untilLog(subject, config, 'Address: 10.96.0.7');
+    },
+    isolatedNetwork,
+    program('nft'),
+  );
 
   test('hidden arguments outlive the kubelet, and stay out of the status', async (subject) => {
     const hiddenArguments = { FLOTILLA_ARGUMENT_0: 'hunter"2' };
