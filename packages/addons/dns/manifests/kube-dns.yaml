@@ -1,6 +1,6 @@
 # The objects of cluster DNS. Filled in for each cluster: the Service's `clusterIP`, which is the kubelets' --cluster-dns, and the slice's
 # `endpoints`. The RBAC names differ from CoreDNS's, so that installing or removing it leaves them alone.
-# DNS authenticates as its node's proxy, which may already list Services, EndpointSlices, Namespaces and Nodes.
+# DNS authenticates as its node's proxy, which may already list Services, EndpointSlices, Namespaces, NetworkPolicies and Nodes.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

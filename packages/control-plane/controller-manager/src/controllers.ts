@@ -23,6 +23,7 @@ import { jobController } from './controllers/job/index.ts';
 import { loadedImagesController } from './controllers/loaded-images/index.ts';
 import { localVolumeProvisioner } from './controllers/local-volume-provisioner/index.ts';
 import { namespaceController } from './controllers/namespace/index.ts';
+import { networkLinkController } from './controllers/network-link/index.ts';
 import { nodeIpamController } from './controllers/node-ipam/index.ts';
 import { nodeLifecycleController } from './controllers/node-lifecycle/index.ts';
 import { persistentVolumeBinderController } from './controllers/persistentvolume-binder/index.ts';
@@ -62,6 +63,7 @@ export const controllers: readonly Controller[] = [
   endpointsController,
   endpointSliceMirroringController,
   endpointBoundaryController,
+  networkLinkController,
   nodeIpamController,
   serviceCidrController,
   nodeLifecycleController,

@@ -146,6 +146,16 @@ export {
   registrationOf,
 } from './conventions/machine-identity.ts';
 export {
+  isLinkPair,
+  linkNames,
+  type NetworkLink,
+  type NetworkMember,
+  networkLinkOf,
+  networkMembers,
+  peerNamesOf,
+  unconnectedLinkSpec,
+} from './conventions/network-links.ts';
+export {
   avoidanceCondition,
   avoidedNodes,
   closeWatchers,

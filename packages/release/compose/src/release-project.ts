@@ -6,6 +6,7 @@ import { failureDetail, ProgramError } from '@flotilla/system';
 import { type ClusterFacts, readClusterFacts } from './project/cluster-facts.ts';
 import { copyData } from './project/copy-data.ts';
 import { hasChangedSince, readHostPath } from './project/host-paths.ts';
+import { joinNetworks, planJoining } from './project/join-networks.ts';
 import { findLocalVolumes } from './project/local-volumes.ts';
 import { objectsText } from './project/print-objects.ts';
 import { refuseProblems } from './project/problems.ts';
@@ -69,6 +70,7 @@ export async function releaseProject(loaded: LoadedProject, options: ProjectOpti
       unsent: translation.unsent,
       planImages: imagePlanner(imageAnswers(project, translation.objects, prepared.builds, options.answers)),
       async prepare(signal) {
+        await joinNetworks(current.joining, { client: options.client, signal }, options.print);
         await copyData({ ...options, ...translation, signal, project: project.name, namespace, localImages: prepared.local });
         const policies: ResourceNames = resourceTypes.networkPolicies;
         for (const policy of translation.keptPolicies) await options.client.resource(policies).update(policy, { signal });
@@ -93,7 +95,7 @@ function imageAnswers(
   return new Map([...answers].filter(([reference]) => !settled.includes(reference)));
 }
 
-type LocalFacts = Omit<Facts, keyof ClusterFacts>;
+type LocalFacts = Omit<Facts, keyof ClusterFacts | 'peers'>;
 
 /** What the flags and this machine say, apart from the images. */
 async function localFacts(
@@ -155,7 +157,9 @@ async function withClusterFacts(project: Project, local: LocalFacts, { client, s
 
   const hasBuilds = Object.values(project.services).some(({ build }) => build !== undefined);
   const architecture = hasBuilds ? cluster.architecture : undefined;
-  const facts: Facts = { ...local, ...cluster, architecture };
+  const joining = await planJoining(project, { ...local, ...cluster }, { client, signal });
+  notes.push(...joining.notes);
+  const facts: Facts = { ...local, ...cluster, architecture, peers: joining.peers };
   const running = runningServices(facts).flatMap(({ image }) => image ?? []);
-  return { facts, notes, request: { isDryRun, architecture, running, catalog, answers, signal } };
+  return { facts, notes, joining, request: { isDryRun, architecture, running, catalog, answers, signal } };
 }

@@ -124,6 +124,22 @@ describe('what a release guards', { concurrency: true }, () => {
     assert.match(await app.deploy(files('www'), shop), /Nothing to change/);
   });
 
+  test('a service stays in a shared network until its earlier pods are gone', async () => {
+    const app = await newNamespace();
+    const key = 'flotilla.local/network-names';
+    const files = (name: string) => [
+      withAnnotation(policy('db', ['db']), key, `{"shop/${name}":[]}`),
+      workload('Deployment', name),
+    ];
+    const networks = async () => (await app.request('GET', 'networkpolicies/db')).metadata.annotations?.[key];
+    await ok(app.deploy(files('web'), shop));
+
+    let meanwhile: Promise<unknown> | undefined;
+    const onLine = (line: string) => (meanwhile ??= /www is ready/.test(line) ? networks() : undefined);
+    await ok(app.deploy(files('www'), { ...shop, onLine }));
+    assert.deepEqual([await meanwhile, await networks()], ['{"shop/web":[],"shop/www":[]}', '{"shop/www":[]}']);
+  });
+
   test('a Service or a policy that has left the files stays while the pods drain', async () => {
     for (const leftover of [service('old'), policy('old', ['web'])]) {
       const app = await newNamespace();

@@ -1,3 +1,4 @@
+import { linkNames, networkLinkOf, resourceTypes } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
 import {
   type Application,
@@ -6,6 +7,7 @@ import {
   findSame,
   History,
   holdsData,
+  ignoreForbidden,
   kindOf,
   type Live,
   namesOf,
@@ -99,7 +101,8 @@ const isNamespace = (object: Live): boolean => kindOf(object) === 'Namespace';
 async function planRemoval(session: Session, history: History, withData: boolean): Promise<Leftovers> {
   const { objects, kept } = await readMembers(session, history);
   const copies = await readUnfinishedCopies(session, history.application);
-  const sorted = await sortLeftovers(session, withoutRepeats([...objects, ...kept, ...copies]), [], withData);
+  const links = await readLinks(session, history.application);
+  const sorted = await sortLeftovers(session, withoutRepeats([...objects, ...kept, ...copies, ...links]), [], withData);
 
   const shared: Protected[] = [];
   for (const object of sorted.removable) {
@@ -110,6 +113,14 @@ async function planRemoval(session: Session, history: History, withData: boolean
     removable: sorted.removable.filter((object) => findSame(shared, object) === undefined),
     protected: [...sorted.protected, ...shared],
   };
+}
+
+/** The application's side of its links to other Compose projects. No record names them. */
+async function readLinks({ client, signal }: Session, { namespace, name }: Application): Promise<readonly Live[]> {
+  const type = resourceTypes.networkPolicies;
+  const list = await client.resource(type).list({ namespace, labelSelector: linkNames.label, signal }).catch(ignoreForbidden);
+  const own = (list?.items ?? []).filter((live) => networkLinkOf(live)?.application === name);
+  return own.map((live) => ({ type, name: live.metadata.name, namespace, live }));
 }
 
 /** Stored before the first deletion, so that a repetition finds everything that an interrupted removal has left. */

@@ -3,6 +3,7 @@ import type { Clock } from '@flotilla/base';
 import { type Name, nameBytesMax } from '../wire/name.ts';
 import { type Address, objectAddress } from './addresses.ts';
 import { AliasIndex, uniteRecords } from './aliases.ts';
+import { LinkIndex } from './linked-names.ts';
 import { addressData, type Host, type RecordSet } from './record-set.ts';
 import {
   clusterAddresses,
@@ -26,6 +27,7 @@ interface Entry {
 
 /** Indexes the cluster's records by name and its names by IP. Informers keep it up to date. */
 export class ClusterIndex {
+  readonly links = new LinkIndex();
   readonly #naming: RecordNamingOptions;
   readonly #namespaces = new Set<string>();
   /** Each Service with its EndpointSlices and records, keyed by `<namespace>/<name>`. */
@@ -95,6 +97,17 @@ export class ClusterIndex {
       if (hosts.length > 0) return { data: addressData(hosts), hosts: [] };
     }
     return undefined;
+  }
+
+  /**
+   * The records of the Services that have this name in a network which the namespace shares with theirs.
+   * @param labels of the name, in lower case
+   */
+  findLinked(namespace: string, labels: readonly string[]): RecordSet | undefined {
+    // A pod's resolver tries every name in its own namespace first, so an alias such as `db.shop` would hide that Service.
+    const [first = '', second = ''] = labels;
+    if (this.hasService(second, first) || labels.includes('svc', 2)) return undefined;
+    return uniteRecords(this.links.servicesOf(namespace, labels).flatMap((one) => this.find(one.namespace, one.name, '') ?? []));
   }
 
   hasService(namespace: string, name: string): boolean {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { EndpointSlice, Persisted, Service } from '@flotilla/api';
+import { type EndpointSlice, linkNames, type Persisted, type Service } from '@flotilla/api';
 import { ManualClock, seededRandom } from '@flotilla/base';
 import { linesOf, question } from '../testing/queries.ts';
 import type { recordType } from '../wire/message.ts';
@@ -328,4 +328,28 @@ test('an alias of several Services has all their addresses', () => {
 test('a bad alias is reported', () => {
   assert.match(serviceProblem(withAliases(web, 'good,bad name')) ?? '', /^the alias "bad name" has no DNS record/);
   assert.equal(serviceProblem(withAliases(web, 'good_one, a.b,')), undefined);
+});
+
+test("a linked project's names resolve after the namespace's own, and hide no other namespace's", () => {
+  const { index, ask } = setUp();
+  const inData = (name: string, clusterIP: string) => {
+    const own = service(name, { clusterIP, ports: [{ port: 9 }] });
+    index.setService({ ...own, metadata: { ...own.metadata, namespace: 'data' } });
+  };
+  inData('sql', '10.96.0.20');
+  inData('other', '10.96.0.21');
+  const link = { network: 'shared', application: 'shop', peerNamespace: 'data', peerApplication: 'data', token: 't' };
+  const names = ['sql', 'main.sql', 'web', 'other.data', 'web.default.svc.cluster.local'];
+  const annotations = {
+    [linkNames.linkAnnotation]: JSON.stringify(link),
+    [linkNames.peerNamesAnnotation]: JSON.stringify({ served: Object.fromEntries(names.map((name) => [name, ['sql']])) }),
+  };
+  const metadata = { ...meta('link'), annotations };
+  const policy = { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', metadata, spec: { podSelector: {} } } as const;
+  const addresses = () => names.map((name) => /A (10\S+)/.exec(String(ask(`${name}.default.svc.cluster.local`)))?.[1]);
+
+  index.links.set(policy);
+  assert.deepEqual(addresses(), ['10.96.0.20', '10.96.0.20', '10.96.0.7', undefined, undefined]);
+  index.links.delete(policy);
+  assert.deepEqual(addresses(), [undefined, undefined, '10.96.0.7', undefined, undefined]);
 });

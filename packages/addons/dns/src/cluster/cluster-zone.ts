@@ -75,8 +75,11 @@ export class ClusterZone {
     const own = this.#ofService(namespace, service, labels, name);
     // A Service keeps its name even while it has no records, as a headless one without ready endpoints does.
     if (own !== undefined || (labels.length === 3 && index.hasService(namespace, service))) return own;
+    const alias = labels.slice(0, -2);
     return (
-      index.findAlias(namespace, labels.slice(0, -2)) ?? (labels.length === 3 ? index.findPod(namespace, service) : undefined)
+      index.findAlias(namespace, alias) ??
+      (labels.length === 3 ? index.findPod(namespace, service) : undefined) ??
+      index.findLinked(namespace, alias)
     );
   }
 

@@ -1,4 +1,4 @@
-import { type KubernetesObject, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
+import { type KubernetesObject, linkNames, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
 import type { Informer, InformerFactory } from '@flotilla/client';
 import type { EventRecorder } from '@flotilla/controller-kit';
@@ -37,6 +37,12 @@ export function watchCluster(factory: InformerFactory, naming: RecordNamingOptio
     added: (slice) => index.setSlice(slice),
     updated: (before, slice) => index.setSlice(slice, before),
     deleted: (slice) => index.deleteSlice(slice),
+  });
+  // The server does not wait for these, so that it also serves from a checkpoint that lacks them.
+  factory.informer(resourceTypes.networkPolicies, { labelSelector: linkNames.label }).addHandler({
+    added: (policy) => index.links.set(policy),
+    updated: (_before, policy) => index.links.set(policy),
+    deleted: (policy) => index.links.delete(policy),
   });
   const pods = podMode === 'verified' ? watchPods(factory) : undefined;
   const informers = [namespaces, services, slices, ...(pods === undefined ? [] : [pods])];

@@ -14,6 +14,8 @@ const lists = {
   '--site <service[:port]=host>': 'publish a service as a site; nothing after = withdraws it',
   '--publish <service:port>': "open a container's port on the nodes; nothing after : closes them",
   '--mount <name=choice>': 'start a volume or directory empty or as a copy, use claim:NAME, send it as files, or mount none',
+  '--join <network=namespace>': "share a network with that namespace's projects; nothing after = leaves it",
+  '--allow-ambiguous <names>': 'accept that several other projects have these names',
   '--allow-unset <names>': 'accept that these variables are not set, or have lost their values',
   '--allow-unprotected <services>': "accept that these sites lack the protection of their proxy's labels",
   '--profile <name>': 'turn on a profile',

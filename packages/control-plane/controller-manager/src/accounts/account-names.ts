@@ -23,6 +23,7 @@ export const accountNames: ReadonlyMap<string, string> = new Map(
     'horizontal-pod-autoscaler-controller': 'horizontal-pod-autoscaler',
     'job-controller': 'job-controller',
     'namespace-controller': 'namespace-controller',
+    'network-link-controller': 'network-link-controller',
     'node-ipam-controller': 'node-controller',
     'node-lifecycle-controller': 'node-controller',
     'persistentvolume-attach-detach-controller': 'attachdetach-controller',

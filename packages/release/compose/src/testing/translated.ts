@@ -53,6 +53,7 @@ export function translated(services: Readonly<Record<string, object>>, setting: 
     memory: JSON.parse(textAt(after?.object('ConfigMap/shop-compose'), 'data', memoryKey) ?? '{}'),
     live: after?.objects.map((object) => withAnnotation(object, applicationAnnotation, 'shop/shop')) ?? [],
     keepsLeftovers: false,
+    peers: [],
     uses: {},
     hasChangedSince: () => false,
     directory: '/home/me/shop',

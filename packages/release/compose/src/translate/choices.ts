@@ -19,6 +19,10 @@ export interface Choices {
   readonly unset: readonly string[];
   /** The services that may be sites without the protection that their labels ask of a proxy. */
   readonly unprotected: readonly string[];
+  /** The names that several other projects may have. */
+  readonly ambiguous: readonly string[];
+  /** The namespaces whose projects to join in a network. An empty one leaves the network. The links themselves remember these. */
+  readonly joins: readonly { readonly network: string; readonly namespace: string }[];
 }
 
 export type ChoiceFlags = {
@@ -27,6 +31,8 @@ export type ChoiceFlags = {
   readonly mount?: readonly string[];
   readonly allowUnset?: readonly string[];
   readonly allowUnprotected?: readonly string[];
+  readonly allowAmbiguous?: readonly string[];
+  readonly join?: readonly string[];
 };
 
 /** @throws ConfigError */
@@ -58,12 +64,20 @@ export function parseChoices(flags: ChoiceFlags): Choices {
     return [subject.replace(/(?<=.)\/+$/, ''), choice] as const;
   });
 
+  const joins = (flags.join ?? []).map((text) => {
+    const [, network, namespace = ''] = /^([^=]+)=([a-z0-9-]*)$/.exec(text) ?? [];
+    if (network === undefined) throw new ConfigError(`--join ${text}: want NETWORK=NAMESPACE, as in shared=database`);
+    return { network, namespace };
+  });
+
   return {
     sites: Object.fromEntries(sites),
     published: Object.fromEntries(published),
     mounts: Object.fromEntries(mounts),
     unset: allowUnset.flatMap((names) => names.split(',')),
     unprotected: allowUnprotected.flatMap((names) => names.split(',')),
+    ambiguous: (flags.allowAmbiguous ?? []).flatMap((names) => names.split(',')),
+    joins,
   };
 }
 
@@ -81,6 +95,8 @@ export function withRemembered(flags: Choices, memory: Partial<Choices>, isCopy:
     mounts: { ...memory.mounts, ...flags.mounts },
     unset: [...(memory.unset ?? []), ...flags.unset],
     unprotected: [...(memory.unprotected ?? []), ...flags.unprotected],
+    ambiguous: [...(memory.ambiguous ?? []), ...flags.ambiguous],
+    joins: flags.joins,
   };
 }
 

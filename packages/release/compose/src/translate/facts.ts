@@ -67,6 +67,17 @@ interface ClaimFacts {
   readonly createdMs?: number;
 }
 
+/** Another project with which this one shares a network. */
+export interface Peer {
+  /** The network's name in Docker. */
+  readonly network: string;
+  /** As `NAMESPACE/APPLICATION`. */
+  readonly project: string;
+  readonly names: readonly string[];
+  /** Whether this project has named it in `--join`. */
+  readonly isChosen: boolean;
+}
+
 /** Everything outside the model on which its translation depends. */
 export interface Facts {
   readonly application: string;
@@ -77,6 +88,7 @@ export interface Facts {
   readonly live: readonly KubernetesObject[];
   /** Whether services that have left the files keep running. */
   readonly keepsLeftovers: boolean;
+  readonly peers: readonly Peer[];
 
   /** The directory of the first file. */
   readonly directory: string;

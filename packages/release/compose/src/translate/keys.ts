@@ -93,13 +93,12 @@ export const projectRules: Rules = rules(
   [
     `name version include services x-flotilla networks.*.name networks.*.internal volumes.*.name volumes.*.external
     volumes.*.x-flotilla secrets.*.name secrets.*.file secrets.*.environment configs.*.name configs.*.file configs.*.environment
-    configs.*.content`,
+    configs.*.content networks.*.external`,
     'works',
   ],
   ['networks.*.labels volumes.*.labels secrets.*.labels configs.*.labels', forDocker],
   ['networks.*.driver', unlessOneOf(['bridge'], byCluster)],
   ['networks.*.attachable networks.*.driver_opts networks.*.enable_ipv4 networks.*.enable_ipv6 networks.*.ipam', byCluster],
-  ['networks.*.external', { ignored: 'a network joins only the services of its project' }],
   [
     'volumes.*.driver volumes.*.driver_opts',
     unlessOneOf(['local'], {

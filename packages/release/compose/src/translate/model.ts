@@ -13,6 +13,8 @@ export interface Project {
 }
 
 interface Network {
+  /** Its name in the engine. */
+  readonly name?: string;
   readonly internal?: boolean;
   readonly external?: boolean;
 }
@@ -161,4 +163,9 @@ export function parseProject(json: string): Project {
 /** The name under which Compose builds or pulls a service's image. */
 export function imageNameOf({ name: project, services }: Project, service: string): string {
   return services[service]?.image || `${project}-${service}`;
+}
+
+/** The name by which other projects know a network. A text that is no network's key is taken for such a name. */
+export function networkNameOf({ networks = {} }: Project, key: string): string {
+  return (Object.hasOwn(networks, key) && networks[key]?.name) || key;
 }

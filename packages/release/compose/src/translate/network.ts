@@ -1,8 +1,9 @@
 /** Names and networks: a Service and a NetworkPolicy for each service. */
 
-import { composeNames, isComposeHostName, type KubernetesObject } from '@flotilla/api';
+import { composeNames, isComposeHostName, type KubernetesObject, linkNames } from '@flotilla/api';
 import { manifest } from './manifest.ts';
 import type { Context, Member } from './member.ts';
+import { networkNameOf } from './model.ts';
 import { toHostName } from './names.ts';
 import { type ContainerPort, portsInFile, portsOfImage, type Site } from './ports.ts';
 
@@ -58,7 +59,7 @@ export function namesOf({ name, service }: Member, members: readonly Member[]): 
  * The names that a service's containers have without the file stating them: Compose's `PROJECT-SERVICE-1`, and a host name
  * that had to be renamed. A stated name wins. They are not in the pod's `names`, where a new replica would restart the others.
  */
-function containerNamesOf({ project }: Context, member: Member, members: readonly Member[]): readonly string[] {
+export function containerNamesOf({ project }: Context, member: Member, members: readonly Member[]): readonly string[] {
   const { name, service, replicas } = member;
   const numbered = Array.from(
     { length: service.container_name ? 0 : replicas },
@@ -68,6 +69,17 @@ function containerNamesOf({ project }: Context, member: Member, members: readonl
   return [...numbered, ...(service.hostname ? [toHostName(service.hostname)] : [])]
     .map((one) => one.toLowerCase())
     .filter((one) => isComposeHostName(one) && one !== 'localhost' && !taken.includes(one));
+}
+
+/** The names that the service has for other projects, in each of its networks. Those of `links` stay within the project. */
+function membershipOf(context: Context, member: Member, members: readonly Member[]): string {
+  const { service, isJob } = member;
+  const entries = Object.entries(service.network_mode === undefined ? (service.networks ?? {}) : {}).map(([key, settings]) => {
+    const inNetwork = { ...member, service: { ...service, networks: { [key]: settings } } };
+    const names = isJob ? [] : [...namesOf(inNetwork, []), ...containerNamesOf(context, member, members)];
+    return [`${context.facts.application}/${networkNameOf(context.project, key)}`, names];
+  });
+  return JSON.stringify(Object.fromEntries(entries));
 }
 
 /** A name has one meaning in a namespace, where Docker gives it one in each network. */
@@ -112,13 +124,14 @@ export function serviceOf(
   return manifest('v1', 'Service', { name: member.label, annotations }, { spec });
 }
 
-/** As in Docker, only the services of its networks reach a service, and those of other projects do not. */
+/** As in Docker, only the services of its networks reach a service, and those of other projects need a link. */
 export function policyOf(
-  { project, facts }: Context,
+  context: Context,
   member: Member,
   members: readonly Member[],
   open: { readonly sites: readonly Site[]; readonly published: readonly ContainerPort[]; readonly keptPeers: readonly string[] },
 ): KubernetesObject {
+  const { project, facts } = context;
   const values = [...peersOf(member, members).map(({ label }) => label), ...open.keptPeers];
   const peers = peerSelector(values);
   const sitePorts = [...new Set(open.sites.map(({ port }) => port))].map((port) => ({ port, protocol: 'TCP' }));
@@ -137,6 +150,9 @@ export function policyOf(
     ...(isInternal && egress.length > 0 && { egress }),
   };
   const networks = networksOf(member).map((network) => `${facts.application}/${network}`);
-  const metadata = { name: member.label, annotations: { [networksAnnotation]: networks.join(',') } };
-  return manifest('networking.k8s.io/v1', 'NetworkPolicy', metadata, { spec });
+  const annotations = {
+    [networksAnnotation]: networks.join(','),
+    [linkNames.membershipAnnotation]: membershipOf(context, member, members),
+  };
+  return manifest('networking.k8s.io/v1', 'NetworkPolicy', { name: member.label, annotations }, { spec });
 }

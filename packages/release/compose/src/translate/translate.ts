@@ -18,6 +18,7 @@ import { checkProtection } from './protection.ts';
 import { closedPorts, ingressOf, loadBalancerOf, publishedPorts } from './publish.ts';
 import { type Problem, Report } from './report.ts';
 import { runningServices } from './running.ts';
+import { checkSharedNetworks } from './shared-networks.ts';
 import { type DataCopy, Storage } from './storage.ts';
 import { vanishedVariables } from './vanished-variables.ts';
 import { workloadOf } from './workload.ts';
@@ -52,6 +53,7 @@ export function translate(project: Project, facts: Facts): Translation {
 
   const members = inStartOrder(membersOf(context));
   checkNames(context, members);
+  const ambiguous = checkSharedNetworks(context, members);
   const storage = new Storage(context);
   const parts = members.map((member) => {
     const [sites, published] = [sitesOf(context, member), publishedPorts(context, member)];
@@ -100,7 +102,7 @@ export function translate(project: Project, facts: Facts): Translation {
       ...ingressOf(context, member, sites),
       ...loadBalancerOf(member, published),
     ]),
-    memoryOf(context, storage, { unset, unprotected }),
+    memoryOf(context, storage, { unset, unprotected, ambiguous }),
   ];
   checkVariables(context, unset, vanishedVariables(context, members, objects));
 
@@ -154,7 +156,11 @@ function checkVariables({ facts, choices, report }: Context, unset: readonly str
   );
 }
 
-function memoryOf(context: Context, storage: Storage, consents: Pick<Choices, 'unset' | 'unprotected'>): KubernetesObject {
+function memoryOf(
+  context: Context,
+  storage: Storage,
+  consents: Pick<Choices, 'unset' | 'unprotected' | 'ambiguous'>,
+): KubernetesObject {
   const { project, facts, choices } = context;
   const ofServices = <T>(record: Readonly<Record<string, T>>) =>
     Object.fromEntries(Object.entries(record).filter(([name]) => Object.hasOwn(project.services, name)));
@@ -175,6 +181,7 @@ function memoryOf(context: Context, storage: Storage, consents: Pick<Choices, 'u
     // A variable that has been set since then must not vanish again unnoticed.
     unset: consents.unset,
     ...(consents.unprotected.length > 0 && { unprotected: consents.unprotected }),
+    ...(consents.ambiguous.length > 0 && { ambiguous: consents.ambiguous }),
     claims: Object.fromEntries(own.map(({ member, path, claim }) => [`${member.name}:${path}`, claim])),
     ...(former.length > 0 && { formerClaims: Object.fromEntries(former) }),
     architecture: facts.architecture,

@@ -1,6 +1,6 @@
 /** A release grants names and access before its pods start, and withdraws them only when the earlier pods are gone. */
 
-import { composeNames, equalJson, resourceTypes } from '@flotilla/api';
+import { composeNames, equalJson, linkNames, readJson, resourceTypes } from '@flotilla/api';
 import { sleep } from '@flotilla/base';
 import {
   annotationOf,
@@ -48,7 +48,7 @@ function withEarlierRules(step: Step): Step | undefined {
   const [now, next] = [recordAt(step.live, 'spec'), recordAt(step.result, 'spec')];
   if (!equalJson(now['podSelector'], next['podSelector'])) return undefined;
 
-  let { object } = step;
+  let object = withEarlierNetworks(step);
   for (const [type, field, side] of directions) {
     if (!listAt(next, 'policyTypes').includes(type)) continue;
     // A policy without this type has let everything pass, as the empty rule does.
@@ -58,6 +58,14 @@ function withEarlierRules(step: Step): Step | undefined {
     if (withdrawn.length > 0) object = withField(object, ['spec', field], [...listAt(next, field), ...withdrawn]);
   }
   return object === step.object ? undefined : { ...step, object };
+}
+
+/** The links to other Compose projects follow this annotation. */
+function withEarlierNetworks({ live, object }: Step): Step['object'] {
+  const key = linkNames.membershipAnnotation;
+  const [earlier, wanted] = [live, object].map((one) => recordAt(readJson(annotationOf(one, key) ?? '').value));
+  const both = { ...earlier, ...wanted };
+  return equalJson(both, wanted) ? object : withAnnotation(object, key, JSON.stringify(both));
 }
 
 const directions = [

@@ -133,6 +133,8 @@ const rulesOf: Readonly<Record<string, readonly PolicyRule[]>> = {
     allow('update', 'core', 'namespaces/finalize namespaces/status'),
     allow('delete deletecollection get list watch', '*', '*'),
   ],
+  // Specific to Flotilla.
+  'network-link-controller': [allow('create delete list update watch', 'networking.k8s.io', 'networkpolicies')],
   'node-controller': [
     allow('delete get list patch update watch', 'core', 'nodes'),
     allow('patch update', 'core', 'nodes/status'),

@@ -70,6 +70,12 @@ const originals = [
   ),
   object('networking.k8s.io/v1/Ingress', 'web', { spec: { rules: [{ host: 'shop.example.com' }] } }),
   object('networking.k8s.io/v1/NetworkPolicy', 'own', { spec: { podSelector: {}, ingress: [{ from: [ownNamespace] }] } }),
+  object(
+    'networking.k8s.io/v1/NetworkPolicy',
+    'link.data',
+    { spec: { podSelector: {} } },
+    { labels: { 'flotilla.local/network-link': 'true' } },
+  ),
   object('rbac.authorization.k8s.io/v1/RoleBinding', 'own', {
     roleRef: { kind: 'ClusterRole', name: 'view' },
     subjects: [{ kind: 'ServiceAccount', name: 'default', namespace: 'site' }],

@@ -5,6 +5,7 @@ import {
   confineUsersLabel,
   gatewaySharing,
   isRecord,
+  linkNames,
   type Persisted,
   type RoleBinding,
   readJson,
@@ -48,6 +49,7 @@ const passiveKinds: readonly string[] = [
 
 const reasons = {
   addresses: "the copy must not take the original's hostnames or addresses",
+  links: "the copy must not join the original's networks",
   pods: 'they would run pods',
   history: "they are the original's history, and going back to it would affect the original",
   unknown: 'their controllers might run pods or act for the original',
@@ -66,6 +68,8 @@ export function reasonToLeaveOut(object: Persisted, all: readonly Persisted[]): 
     const isMounted = all.some((other) => namesSecret(other, metadata.name));
     return secret.type === 'kubernetes.io/tls' && !isMounted ? reasons.addresses : undefined;
   }
+
+  if (kind === 'NetworkPolicy' && metadata.labels?.[linkNames.label] !== undefined) return reasons.links;
 
   const isOfGateway = metadata.labels?.['flotilla.local/gateway-uid'] !== undefined;
   const isRouting =

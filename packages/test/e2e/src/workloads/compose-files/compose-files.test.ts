@@ -228,3 +228,52 @@ volumes: { data: {} }`,
   await run(flotilla, ['backup', 'create', '--state-dir', cluster.stateDir, join(root, 'backup')], { timeoutMs });
   assert.equal(await inPod('tasks', 'db', 'cat /data/dump'), 'confidential yes\n');
 });
+
+test('projects share a network once a user of both namespaces has joined them', inRelease, async () => {
+  const server = (name: string, more = '') =>
+    `${name}: { image: ${plainImage}, init: true, command: httpd -f -p 80 -h /seed, ${more} }`;
+  const write = (name: string, services: string, networks = '') =>
+    writeFiles(join(root, name), { 'compose.yaml': `services: { ${services} }\nnetworks: { ${networks} }` });
+  const [joins, shared] = ['networks: [shared]', 'shared: { external: true, name: hub_default }'];
+  const hub = write('hub', server('db'));
+  const one = write('one', `${server('web', joins)}, ${server('apart')}`, shared);
+  const two = write('two', server('blog', joins), shared);
+
+  const userOf = async (namespaces: string) => {
+    const name = namespaces.replaceAll(',', '-');
+    const create = ['user', 'create', name, '--role=edit', `--namespace=${namespaces}`, '--state-dir', cluster.stateDir];
+    const kubeconfig = join(writeFiles(root, { [`${name}.conf`]: await output(flotilla, create) }), `${name}.conf`);
+    return async (cwd: string, ...args: readonly string[]) => {
+      const command = ['deploy', '--kubeconfig', kubeconfig, '-f', 'compose.yaml', '--prune', ...args];
+      const { code, stdout, stderr } = await run(flotilla, command, { cwd, env: engine.env, timeoutMs });
+      return `${code} ${stdout}${stderr}`;
+    };
+  };
+  const fetch = (host: string) => `timeout 2 wget -qO- http://${host}/file 2>/dev/null || echo none`;
+  const reaches = (namespace: string, service: string, host: string, expected = 'one\n') =>
+    eventually(`${service} to ${host}`, async () => assert.equal(await inPod(namespace, service, fetch(host)), expected));
+
+  await Promise.all([released(hub), released(one)]);
+  const [ofOne, ofHub, ofBoth] = [await userOf('one'), await userOf('hub'), await userOf('one,hub')];
+  assert.match(await ofOne(one, '--join=shared=hub'), /^[12] .*you may not write NetworkPolicies in the namespace hub/s);
+  await reaches('one', 'web', 'db.hub', 'none\n');
+
+  assert.match(await ofBoth(one, '--join=shared=hub'), /^0 .*Joined the project hub\/hub/s);
+  await reaches('one', 'web', 'db');
+  await reaches('hub', 'db', 'one-web-1');
+  await reaches('one', 'apart', 'db', 'none\n');
+  assert.match(await ofOne(one, '--join=shared=hub'), /^0 .*Nothing to change/s);
+
+  // The third project gets both, on its first release.
+  await released(two, '--join=shared=hub');
+  await reaches('two', 'blog', 'web');
+
+  assert.match(await ofHub(write('hub', `${server('db')}, ${server('cache', 'container_name: blog')}`)), /^0 /);
+  await reaches('one', 'web', 'cache');
+  assert.match(await ofOne(one), /^[12] .*the name blog is in the projects/s);
+
+  assert.match(await ofOne(one, '--join=shared='), /^0 .*Left the project hub\/hub/s);
+  await reaches('one', 'web', 'db.hub', 'none\n');
+  await output(flotilla, ['deploy', '--state-dir', cluster.stateDir, '-n', 'two', '--app', 'two', '--remove']);
+  assert.equal(await cluster.kubectl(['get', 'networkpolicies', '-n', 'two', '-o', 'name']), '');
+});
