@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { appendFileSync, chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { composeNames } from '@flotilla/api';
 import { eventually, type fileRequires } from '@flotilla/testing';
 import type { ClusterKind, RunningCluster } from './cluster-kinds.ts';
 import { output } from './command.ts';
@@ -63,6 +64,7 @@ const objects = [
     { lifecycle: { preStop: exec('wget -q http://user/stopping-as-$(id -u); true') } },
     { ...asUser, terminationGracePeriodSeconds: 30 },
   ),
+  { ...pod('compose', 'exec sleep 900'), metadata: { name: 'compose', annotations: { [composeNames.podAnnotation]: '{}' } } },
   pod('clock', 'true', { securityContext: { capabilities: { add: ['SYS_TIME', 'NET_ADMIN'] } } }),
   pod('privileged', 'head -c 1 /dev/zero', { securityContext: { privileged: true } }),
   pod('greedy', 'exec dd if=/dev/zero of=/dev/null bs=100M count=1', { resources: { limits: { memory: '32Mi' } } }),
@@ -153,6 +155,18 @@ export function describePodBehaviors(
       await ready('stops');
       await kubectl('delete', 'pod/stops');
       assert.match(await kubectl('logs', 'user', '-c', 'main'), /url:\/stopping-as-1000/);
+    });
+
+    test("resolves a bare name at Docker's DNS address over UDP and TCP, if it is a Compose service", async () => {
+      await ready('compose');
+      const address = await kubectl('get', 'service/user', '-o=jsonpath={.spec.clusterIP}');
+      const inCompose = (script: string) => kubectl('exec', 'compose', '--', 'sh', '-c', script);
+      await eventually(async () => assert.ok((await inCompose('nslookup -type=a user. 127.0.0.11')).includes(address)));
+
+      const query = String.raw`\0\26\0\1\1\0\0\1\0\0\0\0\0\0\4user\0\0\1\0\1`;
+      const bytes = await inCompose(`printf '${query}' | nc 127.0.0.11 53 | od -An -tu1`);
+      assert.equal(bytes.trim().split(/\s+/).slice(-4).join('.'), address);
+      assert.match(await inUser('nc 127.0.0.11 53 </dev/null 2>&1 || true'), /refused/);
     });
 
     test('is isolated by a NetworkPolicy from its first packet', () => proveDenial(kubectl));
