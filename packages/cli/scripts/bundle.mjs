@@ -78,8 +78,9 @@ function bundle(input, outputOptions) {
       hashCharacters: 'hex',
       sourcemap: !isForImage,
       sourcemapExcludeSources: true,
-      // Strip whitespace and comments, because V8 scans the source and keeps it in memory, at two bytes per
-      // character if any is not ASCII. The license texts are in LICENSES.txt.
+      // V8 scans the source and keeps it in memory, at two bytes per character if any is not ASCII. So those are
+      // escaped, and whitespace and comments are stripped. The license texts are in LICENSES.txt.
+      charset: 'ascii',
       minify: { compress: false, mangle: false },
       comments: false,
       ...outputOptions,
