@@ -40,7 +40,8 @@ test('collects garbage when the process becomes idle, and again after caches hav
   const heap = heapOf(10);
   const stop = collectWhenQuiet(clock, heap);
   clock.advance(5 * minuteMs);
-  assert.equal(heap.collections, 0, 'nothing has gathered');
+  assert.equal(heap.collections, 2, 'the garbage of the start');
+  heap.collections = 0;
   assert.equal(heap.trims, 25, 'free memory goes back all the same');
   Object.assign(heap, { total: 80 * mebibyte, busy: 0.5 });
   clock.advance(5 * minuteMs);
@@ -88,6 +89,8 @@ test('periodic work and idle noise cause no collections', () => {
     const clock = new ManualClock();
     const heap = heapOf(10);
     collectWhenQuiet(clock, heap);
+    clock.advance(10 * minuteMs);
+    heap.collections = 0;
     for (let poll = 0; poll < 100; poll++) {
       heap.busy = pattern[poll % pattern.length]!;
       clock.advance(10_000);

@@ -52,7 +52,8 @@ export interface HeapView {
  * @param phase delays the polls by this part of their period, so that processes which start together do not pause together
  */
 export function collectWhenQuiet(clock: Clock, heap: HeapView = ownHeap(), phase = 0): Cancel {
-  let keptBytes = heap.totalBytes();
+  /** The size of the idle heap. The start leaves garbage too, so its size is no baseline. */
+  let keptBytes = 0;
   let settling = 0;
   let left = 0;
   let history: readonly number[] = [];
