@@ -26,12 +26,12 @@ export async function hasCanary(table: string, nft: (args: readonly SafeText[]) 
 /**
  * Reports deleted nftables rules, and the added canary rules that show a loaded copy of a table. It uses the kernel's notifications, and also
  * calls back whenever some may have been missed. It does not keep the process alive.
- * @param relevant matched against lines such as `delete rule ip filter FORWARD handle 4`
+ * @param concerns called with lines such as `delete rule ip filter FORWARD handle 4`
  * @returns a function that stops it
  */
-export function watchRuleDeletions(relevant: RegExp, deleted: () => void, log: Logger): () => void {
+export function watchRuleDeletions(concerns: (line: string) => boolean, deleted: () => void, log: Logger): () => void {
   const isChange = (line: string) => line.startsWith('delete ') || line.includes(' canary ');
-  const isRelevant = (line: string) => (isChange(line) && relevant.test(line)) || line.includes('ERROR');
+  const isRelevant = (line: string) => (isChange(line) && concerns(line)) || line.includes('ERROR');
   // Not `monitor destroy rules`: nft 1.1 parses `destroy` as a keyword and rejects that.
   return watchMonitor(['nft', 'monitor', 'rules'], isRelevant, deleted, log);
 }

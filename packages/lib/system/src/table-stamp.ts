@@ -29,6 +29,11 @@ export class TableStamp {
     this.#nft = nft;
   }
 
+  /** The comment of the canary rule, which is new with each `renew`. */
+  get text(): string {
+    return this.#stamp;
+  }
+
   /** The commands that end a transaction that writes the whole table. Call `recordHandle` after it. */
   renew(): readonly SafeText[] {
     this.#stamp = `${bootId()} ${randomBytes(8).toString('hex')}`;

@@ -14,6 +14,7 @@ for (const [title, line, isChange] of [
   ["a VPN's routing rule", '[RULE]5270:\tfrom all lookup 52', true],
   ["the proxy's own routing rule", '[RULE]100:\tfrom all iif lo lookup 70 proto 70', false],
   ['a pod that ends', '[LINK]Deleted 9: pod0123456789a@if2: <BROADCAST,MULTICAST> mtu 1350', false],
+  ["the probes' link", '[LINK]5: pod-probe@if2: <BROADCAST,MULTICAST,UP> mtu 1450', false],
   ['a router advertisement', '[ADDR]2: eth0    inet6 2001:db8::5/64 scope global dynamic mngtmpaddr', false],
   ['a neighbor that expires', '[NEIGH]Deleted 10.0.0.9 dev eth0 FAILED', false],
 ] as const)

@@ -8,12 +8,14 @@ const sysctls = [
   'ipv6/conf/all/forwarding',
   'bridge/bridge-nf-call-iptables',
   'bridge/bridge-nf-call-ip6tables',
+];
+const conntrackSysctls = [
   'netfilter/nf_conntrack_max',
   'netfilter/nf_conntrack_tcp_timeout_established',
   'netfilter/nf_conntrack_tcp_timeout_close_wait',
 ];
-/** The interfaces of pods and containers, which come and go all the time. */
-const containerLink = / (?:pod[0-9a-f]|veth|cali|lxc)/;
+/** The interfaces of pods, containers and the network probes, which come and go all the time. */
+const containerLink = / (?:pod[0-9a-f]|pod-probe|veth|cali|lxc)/;
 const ownRule = new RegExp(` proto (?:${routeProtocol}|${routeProtocol + 1})\\b`);
 /** What the proxy adds itself, and what router advertisements refresh. */
 const routine = new RegExp(
@@ -32,6 +34,7 @@ interface HostListeners {
   /** Links, addresses, routes or routing rules have changed. */
   onNetwork(): void;
   onSysctl(): void;
+  onConntrackSysctl(): void;
   /** iptables-legacy is in use, whose changes cannot be watched. */
   onLegacyPoll(): void;
 }
@@ -52,17 +55,10 @@ export function watchHost(listeners: HostListeners, { clock, log }: { readonly c
     log,
   );
 
-  // Such a file is missing without its kernel module, and may be unreadable in a user namespace.
-  const readSysctls = () => sysctls.map((name) => readIfPossible(`/proc/sys/net/${name}`)).join();
-  let known = readSysctls();
-  let hadChanged = false;
+  const checks = [sysctlCheck(sysctls, listeners.onSysctl), sysctlCheck(conntrackSysctls, listeners.onConntrackSysctl)];
   const poll = (): void => {
     cancelPoll = clock.after(sysctlPollMs, poll);
-    const before = known;
-    known = readSysctls();
-    // The listener may restore a value that is changed again before the next poll, so it is called until two polls agree.
-    if (known !== before || hadChanged) listeners.onSysctl();
-    hadChanged = known !== before;
+    for (const check of checks) check();
     if (readIfPossible('/proc/net/ip_tables_names')?.includes('filter')) listeners.onLegacyPoll();
   };
   let cancelPoll: Cancel = clock.after(sysctlPollMs, poll);
@@ -71,5 +67,20 @@ export function watchHost(listeners: HostListeners, { clock, log }: { readonly c
     stopMonitor();
     cancelPoll();
     cancelSettling?.();
+  };
+}
+
+/** Returns a function that calls the listener if one of the settings has changed since its last call. */
+function sysctlCheck(names: readonly string[], onChanged: () => void): () => void {
+  // Such a file is missing without its kernel module, and may be unreadable in a user namespace.
+  const read = () => names.map((name) => readIfPossible(`/proc/sys/net/${name}`)).join();
+  let known = read();
+  let hadChanged = false;
+  return () => {
+    const before = known;
+    known = read();
+    // The listener may restore a value that is changed again before the next poll, so it is called until two polls agree.
+    if (known !== before || hadChanged) onChanged();
+    hadChanged = known !== before;
   };
 }

@@ -5,6 +5,7 @@ import { chainReleaseMs, rejectedRetryMs, tableCheckMs } from '../limits.ts';
 import { findRejected } from './check-table.ts';
 import { type ContentsChange, emptyContents, removedChains, renderChanges, renderReset, type TableContents } from './contents.ts';
 import { dynamicElementCommands } from './dynamic-elements.ts';
+import type { OwnWrites } from './own-writes.ts';
 
 export interface KernelTableDeps {
   readonly run: RunCommand;
@@ -15,6 +16,7 @@ export interface KernelTableDeps {
    * the table is still intact.
    */
   readonly flushes?: () => number;
+  readonly ownWrites?: OwnWrites;
 }
 
 export interface KernelTableOptions extends KernelTableDeps {
@@ -121,6 +123,7 @@ export class KernelTable {
       );
       this.#present = undefined; // Forget the table's known state, so that a failed transaction leads to a full rewrite.
       const stamp = whole.length === 0 ? [] : this.#stamp.renew();
+      if (whole.length > 0) this.#options.ownWrites?.expect(name, this.#stamp.text);
       await this.#nft([...whole, ...commands, ...remembered, ...stamp]);
       if (whole.length > 0) await this.#stamp.recordHandle();
     }

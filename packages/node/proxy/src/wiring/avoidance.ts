@@ -65,7 +65,7 @@ export class Avoidance {
       },
       deleted: onNode,
     });
-    requests.on('all', () => this.#loops.responder.changed());
+    for (const request of ['nodes', 'all'] as const) requests.on(request, () => this.#loops.responder.changed());
   }
 
   /** What the rules must avoid. Even the first call includes what the previous process avoided. */

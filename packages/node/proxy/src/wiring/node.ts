@@ -9,6 +9,7 @@ import type { DaemonContext } from '@flotilla/process';
 import { runCommand } from '../command.ts';
 import { type Config, type Options, readConfig } from '../config.ts';
 import type { KernelTableDeps } from '../kernel-table/kernel-table.ts';
+import { OwnWrites } from '../kernel-table/own-writes.ts';
 import { otherProxyLabel } from '../plan/plan-service.ts';
 import { openPodFirewall, type PodGuard } from '../policies/open-pod-firewall.ts';
 import { systemPeers } from '../policies/system-peers.ts';
@@ -25,6 +26,8 @@ interface Informers {
 interface SyncRequests {
   /** Sync the Service rules. */
   rules: [];
+  /** Sync what depends on the other Nodes. */
+  nodes: [];
   /** Sync everything. */
   all: [];
   /** Something else may have flushed or replaced the proxy's rules, so check them all. */
@@ -45,7 +48,7 @@ export interface ProxyNode {
   readonly informers: Informers;
   readonly recorder: EventRecorder;
   readonly warn: EmitWarning;
-  readonly kernel: KernelTableDeps & { readonly random: Random };
+  readonly kernel: KernelTableDeps & { readonly random: Random; readonly ownWrites: OwnWrites };
   readonly routes: RouteTable;
   readonly requests: EventEmitter<SyncRequests>;
   hasSynced(): boolean;
@@ -71,9 +74,11 @@ export async function connectNode(options: Options, context: DaemonContext, disc
   const recorder = new EventRecorder({ ...context, events, component: 'kube-proxy', host: config.nodeName });
 
   const requests = new EventEmitter<SyncRequests>();
+  const ownWrites = new OwnWrites();
   let flushes = 0;
   requests.on('flushed', () => {
     flushes++;
+    ownWrites.forget();
     requests.emit('all');
   });
 
@@ -88,7 +93,7 @@ export async function connectNode(options: Options, context: DaemonContext, disc
     informers,
     recorder,
     warn: (object, reason, message) => recorder.warning(object, reason, message),
-    kernel: { clock, random, log, run: runCommand, flushes: () => flushes },
+    kernel: { clock, random, log, run: runCommand, flushes: () => flushes, ownWrites },
     routes: new RouteTable(runCommand, log),
     requests,
     hasSynced: () => Object.values(informers).every((informer) => informer.hasSynced),

@@ -14,6 +14,8 @@ export interface PodNetwork {
   /** The loops that a change of the host's links, addresses or routes concerns. */
   readonly loops: readonly SyncLoop[];
   readonly hostLoop: SyncLoop;
+  /** Undefined if another program routes the pods. */
+  readonly routesLoop: SyncLoop | undefined;
   wireguardProblem(): ReturnType<typeof openNodeNetwork>['problem'];
   run(signal: AbortSignal): Promise<void> | undefined;
   close(): Promise<unknown>;
@@ -48,6 +50,7 @@ export function openPodNetwork(node: ProxyNode, wireguard: WireguardConfig | und
   return {
     loops: [overlapLoop, ...reportLoops, ...(config.podRoutes ? [routesLoop, hostLoop] : [])],
     hostLoop,
+    routesLoop: config.podRoutes ? routesLoop : undefined,
     wireguardProblem: () => network.problem,
     run: (signal) => network.run?.(() => routesLoop.changed(), signal),
     close: () => Promise.all([routesLoop, hostLoop, overlapLoop, ...reportLoops].map((loop) => loop.close())),

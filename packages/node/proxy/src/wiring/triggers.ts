@@ -25,22 +25,27 @@ export function watchChanges(parts: ProxyParts): Cancel {
   requests.on('all', () => {
     for (const loop of [services.loop, firewall, ...network.loops]) loop.changed();
   });
+  requests.on('nodes', () => {
+    for (const loop of [services.loop, firewall, network.routesLoop]) loop?.changed();
+  });
   services.changes.watch(informers.services, informers.slices);
-  watchApi(parts, syncAll);
+  watchApi(parts, ({ metadata }) => void requests.emit(metadata.name === config.nodeName ? 'all' : 'nodes'));
 
   const usesNftables = services.dataPlane.name === 'nftables' || firewall.problem === undefined;
   const hostListeners = {
     onNetwork() {
       for (const loop of network.loops) loop.changed();
     },
-    onSysctl() {
+    onSysctl: syncAll,
+    onConntrackSysctl() {
       services.restoreConntrackSettings();
-      syncAll();
+      services.loop.changed();
     },
     onLegacyPoll: () => network.hostLoop.changed(),
   };
+  const isFlush = (line: string) => flushedRule.test(line) && !node.kernel.ownWrites.covers(line);
   const watches = [
-    usesNftables ? watchRuleDeletions(flushedRule, () => requests.emit('flushed'), context.log) : undefined,
+    usesNftables ? watchRuleDeletions(isFlush, () => requests.emit('flushed'), context.log) : undefined,
     config.podRoutes ? watchHost(hostListeners, context) : undefined,
     resync(context.clock, syncAll),
     watchNodePortAddresses(options.nodeportAddresses, () => services.loop.changed(), context),
@@ -69,7 +74,7 @@ export async function startSyncing({ node, services, avoidance }: ProxyParts): P
 }
 
 /** Node heartbeats do not trigger a sync. */
-function watchApi({ node, firewall, services: { loop } }: ProxyParts, onNode: () => void): void {
+function watchApi({ node, firewall, services: { loop } }: ProxyParts, onNode: (node: Node) => void): void {
   const { services, slices, nodes } = node.informers;
   const onRules = () => loop.changed();
   services.addHandler({ added: onRules, updated: onRules, deleted: onRules });
@@ -89,7 +94,7 @@ function watchApi({ node, firewall, services: { loop } }: ProxyParts, onNode: ()
   nodes.addHandler({
     added: onNode,
     updated: (before, after) => {
-      if (network(before) !== network(after)) onNode();
+      if (network(before) !== network(after)) onNode(after);
     },
     deleted: onNode,
   });

@@ -119,7 +119,11 @@ export class HostPorts {
   async #writeTable(text: SafeText): Promise<void> {
     await runHostTool(['nft', '-f', '-'], { input: joinSafe([text, ...this.#stamp.renew()], '\n') });
     await this.#stamp.recordHandle();
-    this.#stopWatching ??= watchRuleDeletions(new RegExp(`${this.#table} canary`), () => this.#restore(), this.#log);
+    this.#stopWatching ??= watchRuleDeletions(
+      (line) => line.includes(`${this.#table} canary`),
+      () => this.#restore(),
+      this.#log,
+    );
   }
 
   async #deleteTable(text: SafeText): Promise<void> {
