@@ -118,7 +118,7 @@ export function isClass({ kind }: KubernetesObject): boolean {
   return kind === 'StorageClass' || kind === 'IngressClass';
 }
 
-/** Returns the resource type of a built-in object. Unlike `typeOf`, this does not load the schemas of all kinds. */
+/** Returns the resource type of a built-in kind, in whichever version comes first. */
 export function resourceTypeOf({ kind }: Pick<KubernetesObject, 'kind'>): ResourceType<KubernetesObject> {
   const type = Object.values(resourceTypes).find((candidate) => candidate.kind === kind);
   return defined(type, `${kind} is a built-in kind`) as ResourceType<KubernetesObject>;

@@ -1,4 +1,4 @@
-import { apiVersionOf, type Definition, definitions, hasReason, type KubernetesObject, type ResourceNames } from '@flotilla/api';
+import { apiVersionOf, hasReason, type KubernetesObject, type ResourceNames, resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { ConfigError } from '@flotilla/process';
 
@@ -19,10 +19,8 @@ export function checkAppliedName(object: KubernetesObject, type: ResourceNames, 
 }
 
 /** @throws ConfigError when this build knows no such kind */
-export function typeOf(object: KubernetesObject): Definition {
-  const type = definitions.find(
-    (definition) => definition.kind === object.kind && apiVersionOf(definition) === object.apiVersion,
-  );
+export function typeOf(object: KubernetesObject): ResourceNames {
+  const type = Object.values(resourceTypes).find((one) => one.kind === object.kind && apiVersionOf(one) === object.apiVersion);
   if (type === undefined) throw new ConfigError(`no matches for kind "${object.kind}" in version "${object.apiVersion}"`);
   return type;
 }
