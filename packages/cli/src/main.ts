@@ -1,4 +1,5 @@
 #!/usr/bin/env node
+import { flushCompileCache } from 'node:module';
 import { setDefaultAutoSelectFamilyAttemptTimeout } from 'node:net';
 import { isSupportedNode, oldestNode } from '@flotilla/base';
 import { useCodeCaches } from './code-caches.ts';
@@ -29,6 +30,7 @@ async function main([first, ...rest]: readonly string[]): Promise<void> {
   const name = daemonNamed(first);
   if (name !== undefined) {
     const [{ enterSandbox, runDaemon }, daemon] = await Promise.all([import('./run-daemon.ts'), loadDaemon(name)]);
+    flushCompileCache(); // In its sandbox, a daemon may no longer write the cache.
     await enterSandbox();
     await runDaemon(daemon, rest);
   } else {

@@ -56,6 +56,7 @@ unpack() {
   if selinuxenabled 2>/dev/null; then
     chcon -t bin_t "$staging/node/bin/node" || say 'Warning: failed to give Node.js the SELinux type bin_t; the service may not start'
   fi
+  mkdir -p "$staging/packages/cli/bundle/compile-cache" # Flotilla fills it, which makes later starts a fifth cheaper
   sync -f "$staging"
   mv "$staging" "$target"
 }
