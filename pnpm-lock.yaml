@@ -980,9 +980,6 @@ importers:
       '@flotilla/yaml':
         specifier: workspace:*
         version: link:../yaml
-      undici:
-        specifier: 8.14.1
-        version: 8.14.1(patch_hash=9aaa86ac4be22e307b5d7e67cdece74eb9c0f81eb4b2d80b9dcd7e09668f80aa)
       ws:
         specifier: 8.23.4
         version: 8.23.4
@@ -1716,9 +1713,6 @@ importers:
       tar-stream:
         specifier: 3.3.0
         version: 3.3.0(patch_hash=9868e308cae0725c2828c803b82005ad7457d6feb853133724bd5491f7a514ef)(bare-buffer@3.7.5)
-      undici:
-        specifier: 8.14.1
-        version: 8.14.1(patch_hash=9aaa86ac4be22e307b5d7e67cdece74eb9c0f81eb4b2d80b9dcd7e09668f80aa)
     devDependencies:
       '@flotilla/testing':
         specifier: workspace:*

@@ -1,8 +1,9 @@
 // @test tier=all bundle
 
 import assert from 'node:assert/strict';
+import { isAscii } from 'node:buffer';
 import { execFile } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { test } from 'node:test';
@@ -40,23 +41,42 @@ const read = (file: string) => readFileSync(resolve(folder, file), 'utf8');
 const sourcesOf = (files: Iterable<string>): string[] =>
   [...files].filter((file) => existsSync(join(folder, `${file}.map`))).flatMap((file) => JSON.parse(read(`${file}.map`)).sources);
 
+/** The sources of the chunks that are loaded when the process exits, one per line. */
+async function loadedSources(...args: readonly string[]): Promise<string> {
+  const script = `process.on('exit', () => console.error(Object.keys(require.cache).join('\\n'))); require(process.argv[1])`;
+  const { stderr } = await promisify(execFile)(process.execPath, ['--eval', script, ...args]);
+  return sourcesOf(stderr.split('\n').map((path) => basename(path))).join('\n');
+}
+
+const largeLibraries = /.*\/(re2js|ajv|undici|ws)\/.*/g;
+
 for (const name of ['scheduler', 'controller-manager', 'metrics', 'proxy'])
-  test(`the bundled ${name} does not load the libraries of the API server's validation`, async () => {
-    const script = `require(${JSON.stringify(join(folder, name))}); console.log(Object.keys(require.cache).join('\\n'))`;
-    const { stdout } = await promisify(execFile)(process.execPath, ['--eval', script]);
-    const sources = sourcesOf(stdout.split('\n').map((path) => basename(path))).join('\n');
+  test(`the bundled ${name} loads no large library that it does not use`, async () => {
+    const sources = await loadedSources(join(folder, name));
     assert.match(sources, /\/lib\/api\/src\//);
-    assert.equal(sources.match(/.*\/(re2js|ajv)\/.*/g), null);
+    assert.equal(sources.match(largeLibraries), null);
   });
 
 for (const command of ['get', 'logs', 'delete'])
-  test(`flotilla ${command} does not load the libraries of the API server's validation`, async () => {
-    const script = `process.on('exit', () => console.error(Object.keys(require.cache).join('\\n'))); require(process.argv[1])`;
-    const { stderr } = await promisify(execFile)(process.execPath, ['--eval', script, bundle, command, '--help']);
-    const sources = sourcesOf(stderr.split('\n').map((path) => basename(path))).join('\n');
+  test(`flotilla ${command} loads no large library that it does not use`, async () => {
+    const sources = await loadedSources(bundle, command, '--help');
     assert.ok(sources.includes(`/commands/${command}/index.ts`));
-    assert.equal(sources.match(/.*\/(re2js|ajv)\/.*/g), null);
+    assert.equal(sources.match(largeLibraries), null);
   });
+
+test("the supervisor loads neither undici nor the API server's validation", async () => {
+  assert.doesNotMatch(await loadedSources(bundle, 'supervise', '--help'), /\/(undici|re2js)\//);
+});
+
+test('the bundle is ASCII, which V8 stores with one byte per character', () => {
+  const { mtimeMs } = statSync(bundle);
+  // Files of an earlier build stay while a process runs from the bundle.
+  const files = readdirSync(folder).filter((file) => file.endsWith('.js') && statSync(join(folder, file)).mtimeMs >= mtimeMs);
+  assert.deepEqual(
+    files.filter((file) => !isAscii(readFileSync(join(folder, file)))),
+    [],
+  );
+});
 
 test('each cipher is in one chunk with the helpers of its inner loop', () => {
   const chunks = readdirSync(folder).map((file) => sourcesOf([file]).join('\n'));

@@ -1,13 +1,16 @@
+import { createSecureContext } from 'node:tls';
 import type { Node, Pod } from '@flotilla/api';
 import { internalAddresses } from '@flotilla/api';
 import type { Cancel, Clock, Logger } from '@flotilla/base';
-import { Agent, requestWith } from '@flotilla/http';
+import { ConnectionPool, dial } from '@flotilla/http/dial';
 import type { ReloadingTls, TlsMaterial } from '@flotilla/process';
 import { History, type Point } from './history.ts';
 import { parseMetrics } from './parse-metrics.ts';
 import { cpuBetween, type NodeReadings, readingsOf, type Usage, type UsageSample, usageBetween } from './usage.ts';
 
 const timeoutMs = 10_000;
+/** Longer than the usual interval, so that a scrape needs no handshake. */
+const idleMs = 90_000;
 const answerBytesMax = 64 * 1024 * 1024;
 
 export interface ScraperOptions {
@@ -24,31 +27,26 @@ interface Scraped {
   readonly now: NodeReadings;
 }
 
-function agentFor(tls: TlsMaterial): Agent {
-  return new Agent({
-    allowH2: false,
-    connect: tls,
-    headersTimeout: timeoutMs,
-    bodyTimeout: timeoutMs,
-    connectTimeout: timeoutMs,
-  });
+function poolFor(material: TlsMaterial): ConnectionPool {
+  const tls = { secureContext: createSecureContext(material) };
+  return new ConnectionPool({ dial: (url) => dial(url, { tls, timeoutMs }), timeoutMs, idleMs });
 }
 
 /** Scrapes every node's kubelet periodically, and keeps the last two results of each. */
 export class Scraper {
   readonly #options: ScraperOptions;
-  #agent: Agent;
+  #pool: ConnectionPool;
   readonly #nodes = new Map<string, Scraped>();
   readonly #history = new History();
   #cancel: Cancel = () => {};
 
   constructor(options: ScraperOptions) {
     this.#options = options;
-    this.#agent = agentFor(options.tls.current());
+    this.#pool = poolFor(options.tls.current());
     options.tls.onChange((next) => {
-      const before = this.#agent;
-      this.#agent = agentFor(next);
-      void before.close(); // The old agent closes once its in-flight requests have finished.
+      const before = this.#pool;
+      this.#pool = poolFor(next);
+      before.close(); // The old pool closes once its in-flight requests have finished.
     });
   }
 
@@ -85,7 +83,7 @@ export class Scraper {
   async close(): Promise<void> {
     this.#cancel();
     this.#options.tls.close();
-    await this.#agent.destroy();
+    this.#pool.destroy();
   }
 
   async #scrapeAll(): Promise<void> {
@@ -102,7 +100,7 @@ export class Scraper {
     const port = status?.daemonEndpoints?.kubeletEndpoint?.Port ?? 10_250;
     if (address === undefined) return;
     try {
-      const { statusCode, body } = await requestWith(this.#agent, {
+      const { statusCode, body } = await this.#pool.request({
         origin: `https://${address}:${port}`,
         path: '/metrics/resource',
         method: 'GET',

@@ -1,7 +1,7 @@
 import { connect as connectTcp } from 'node:net';
 import { connect as connectTls, createSecureContext, type SecureContext } from 'node:tls';
 import { type Cancel, type Clock, errorMessage, hasCode, type Logger } from '@flotilla/base';
-import { Client, requestWith } from '@flotilla/http';
+import { ConnectionPool, dial } from '@flotilla/http/dial';
 import { socketLookup } from '@flotilla/system';
 import type { Backend, CheckResult, Transition } from './backend.ts';
 import { checkBodyBytesMax, startupChecks, transitionSpeedup } from './limits.ts';
@@ -42,7 +42,7 @@ export class HealthChecker {
   readonly #log: Logger;
   readonly #onChecked: (backend: Backend, transition: Transition | undefined) => void;
   #tls: Verification;
-  #client: Client;
+  #pool: ConnectionPool;
   #cancel: Cancel = () => {};
   #running = false;
   #again = false;
@@ -61,27 +61,23 @@ export class HealthChecker {
     this.#log = deps.log;
     this.#onChecked = onChecked;
     this.#tls = verificationBy(check.ca);
-    this.#client = this.#createClient();
+    this.#pool = this.#openPool();
   }
 
   /** Replaces the PEM CA bundle that verifies the backend's certificate, starting with the next health check. */
   trust(ca: string): void {
-    const before = this.#client;
+    const before = this.#pool;
     this.#tls = verificationBy(ca);
-    this.#client = this.#createClient();
-    void before.close();
+    this.#pool = this.#openPool();
+    before.close();
   }
 
-  #createClient(): Client {
-    const { timeoutMs, protocol, port = this.#backend.port } = this.#check;
+  #openPool(): ConnectionPool {
+    const { timeoutMs } = this.#check;
     const { interMs, downinterMs = interMs } = this.#backend.options;
-    return new Client(`${protocol === 'http' ? 'http' : 'https'}://${this.#backend.name.replace(/\d+$/, String(port))}`, {
-      allowH2: false,
-      connect: { ...this.#tls, timeout: timeoutMs, lookup: socketLookup },
-      headersTimeout: timeoutMs,
-      bodyTimeout: timeoutMs,
-      keepAliveTimeout: Math.max(interMs, downinterMs) * 2 + timeoutMs,
-    });
+    const tls = this.#tls;
+    const idleMs = Math.max(interMs, downinterMs) * 2 + timeoutMs;
+    return new ConnectionPool({ dial: (url) => dial(url, { tls, timeoutMs }), timeoutMs, idleMs });
   }
 
   /** Runs a check now, or right after the one in progress. */
@@ -99,7 +95,7 @@ export class HealthChecker {
   async close(): Promise<void> {
     this.#closed = true;
     this.#cancel();
-    await this.#client.destroy();
+    this.#pool.destroy();
   }
 
   #done(result: CheckResult): void {
@@ -131,12 +127,13 @@ export class HealthChecker {
       detail,
       latencyMs: this.#clock.monotonicMs() - startMs,
     });
-    const { protocol, method = 'GET', path, statuses = [[200, 299]] } = this.#check;
+    const { protocol, port = this.#backend.port, method = 'GET', path, statuses = [[200, 299]] } = this.#check;
     if (protocol === 'none') return result('ok', 'not checked');
     try {
       if (protocol === 'tcp' || protocol === 'tls') return result('ok', await this.#connect(protocol));
-      const { statusCode, statusText, body } = await requestWith(this.#client, { method, path });
-      await body.dump({ limit: checkBodyBytesMax });
+      const origin = `${protocol ?? 'https'}://${this.#backend.name.replace(/\d+$/, String(port))}`;
+      const { statusCode, statusText, body } = await this.#pool.request({ origin, method, path });
+      await body.dump(checkBodyBytesMax);
       const passes = statuses.some(([min, max]) => statusCode >= min && statusCode <= max);
       return result(passes ? 'ok' : 'unready', `${statusCode} ${statusText}`.trim());
     } catch (error) {

@@ -1,5 +1,6 @@
 export type { ResourceNames, ResourceType } from '@flotilla/api';
 export type { Wire, WireListener, WireRequest } from '@flotilla/http';
+export { responseTimeoutCode } from '@flotilla/http/dial';
 export { type AccessTtls, DelegatedAccess } from './access/delegated-access.ts';
 export { nonResourceAccess, openNonResourceAccess } from './access/page-access.ts';
 export { ApiClient, type ApiClientOptions } from './api-client.ts';

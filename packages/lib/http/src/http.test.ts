@@ -3,7 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
-import { Agent, connectToOrigin, endToEndHeaders, LazyAgent, requestWith } from './index.ts';
+import { connectToOrigin, endToEndHeaders, LazyAgent, requestWith } from './index.ts';
+import { Agent } from './undici.ts';
 
 test('requests reuse one connection, even after a DELETE with a body', async (t) => {
   let connections = 0;

@@ -3,10 +3,13 @@ import { join } from 'node:path';
 import { createSecureContext } from 'node:tls';
 import type { Logger } from '@flotilla/base';
 import { certificateNames, type ProcessSpec } from '@flotilla/cluster';
-import { Agent, requestWith } from '@flotilla/http';
+import { ConnectionPool, dial } from '@flotilla/http/dial';
 import { type ReloadingTls, reloadingTls, type TlsMaterial } from '@flotilla/process';
 import type { ProxyReport } from './checks/check.ts';
 import { probeTimeoutMs } from './limits.ts';
+
+/** As long as the daemons keep an idle connection. */
+const idleMs = 90_000;
 
 export type Role = 'leader' | 'standby' | 'follower' | '';
 
@@ -20,7 +23,7 @@ export class Prober {
    * serves health checks over plain HTTP.
    */
   readonly #tls: ReloadingTls | undefined;
-  #agent: Agent;
+  #pool: ConnectionPool;
 
   constructor(pkiFolder: string, log: Logger) {
     const file = (name: string) => join(pkiFolder, name);
@@ -29,11 +32,11 @@ export class Prober {
     const ca = file(`${certificateNames.ca}.crt`);
     const isStoreHost = !existsSync(ca) && existsSync(file(`${certificateNames.storeCa}.crt`));
     this.#tls = isStoreHost ? undefined : reloadingTls({ cert, key, ca }, log);
-    this.#agent = agentFor(this.#tls?.current() ?? {});
+    this.#pool = poolFor(this.#tls?.current() ?? {});
     this.#tls?.onChange((next) => {
-      const before = this.#agent;
-      this.#agent = agentFor(next);
-      void before.close();
+      const before = this.#pool;
+      this.#pool = poolFor(next);
+      before.close();
     });
   }
 
@@ -66,8 +69,8 @@ export class Prober {
    */
   async proxyReport(spec: ProcessSpec): Promise<ProxyReport> {
     try {
-      // The cast is safe, because Flotilla's proxy serves this JSON.
-      return (await (await this.#get(spec.health.url, '/degraded')).body.json()) as ProxyReport;
+      const { body } = await this.#get(spec.health.url, '/degraded');
+      return JSON.parse(await body.text());
     } catch {
       // Ignore the error, because the health probe already reports a proxy that does not respond.
       return {};
@@ -75,24 +78,18 @@ export class Prober {
   }
 
   #get(origin: string, path: string) {
-    return requestWith(this.#agent, { origin, path, method: 'GET' });
+    return this.#pool.request({ origin, path, method: 'GET' });
   }
 
-  close(): Promise<void> {
+  close(): void {
     this.#tls?.close();
-    return this.#agent.destroy();
+    this.#pool.destroy();
   }
 }
 
-function agentFor(tls: Partial<TlsMaterial>): Agent {
-  return new Agent({
-    allowH2: false,
-    connect: { secureContext: createSecureContext(tls) }, // avoids parsing the keys on each connection attempt
-    connectTimeout: probeTimeoutMs,
-    headersTimeout: probeTimeoutMs,
-    bodyTimeout: probeTimeoutMs,
-    keepAliveTimeout: 4_000,
-  });
+function poolFor(material: Partial<TlsMaterial>): ConnectionPool {
+  const tls = { secureContext: createSecureContext(material) }; // avoids parsing the keys on each connection attempt
+  return new ConnectionPool({ dial: (url) => dial(url, { tls, timeoutMs: probeTimeoutMs }), timeoutMs: probeTimeoutMs, idleMs });
 }
 
 /**

@@ -207,7 +207,7 @@ export class Supervisor {
         }),
       );
     }
-    await this.#prober.close();
+    this.#prober.close();
   }
 
   /** Monitors the processes until the signal aborts, and passes the problems of each node to its kubelet. */

@@ -1,6 +1,6 @@
 import { hasReason, resourceTypes, StatusError } from '@flotilla/api';
 import { compareText, errorMessage, hasCode, inBatches, lineBatches } from '@flotilla/base';
-import { type ApiClient, resourcePath } from '@flotilla/client';
+import { type ApiClient, resourcePath, responseTimeoutCode } from '@flotilla/client';
 
 export interface LogSearch {
   readonly namespace: string;
@@ -90,7 +90,7 @@ async function retryIfBroken(read: () => Promise<LogLine[] | undefined>): Promis
   try {
     return (await read()) ?? [];
   } catch (error) {
-    if (!(error instanceof BrokenLogError) || hasCode(error.cause, 'UND_ERR_BODY_TIMEOUT')) throw error;
+    if (!(error instanceof BrokenLogError) || hasCode(error.cause, responseTimeoutCode)) throw error;
     const lines = await read();
     if (lines === undefined) throw error;
     return lines;

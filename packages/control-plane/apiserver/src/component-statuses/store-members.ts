@@ -1,6 +1,6 @@
 import { storeLearnersAnnotation } from '@flotilla/api';
 import { errorMessage, type Logger } from '@flotilla/base';
-import { Agent, requestWith } from '@flotilla/http';
+import { ConnectionPool, dial } from '@flotilla/http/dial';
 import { type MemberReport, memberReportPath } from '@flotilla/store-client';
 import { readLimitedAsync } from '@flotilla/system';
 import type { ApiServerFlags } from '../config.ts';
@@ -39,11 +39,12 @@ export function memberLister(flags: StoreFlags, log: Logger): () => Promise<read
   };
 }
 
-async function openAgent({ etcdCafile, etcdCertfile, etcdKeyfile }: StoreFlags): Promise<Agent> {
+async function openPool({ etcdCafile, etcdCertfile, etcdKeyfile }: StoreFlags): Promise<ConnectionPool> {
   const [ca, cert, key] = await Promise.all(
     [etcdCafile, etcdCertfile, etcdKeyfile].map((path) => path && readLimitedAsync(path)),
   );
-  return new Agent({ allowH2: false, connect: { ca, cert, key, timeout: componentProbeTimeoutMs } });
+  const timeoutMs = componentProbeTimeoutMs;
+  return new ConnectionPool({ dial: (url) => dial(url, { tls: { ca, cert, key }, timeoutMs }), timeoutMs, idleMs: timeoutMs });
 }
 
 /** A member's Status in the format of etcd's JSON gateway, and its report if it is Flotilla's store. */
@@ -56,34 +57,34 @@ export interface MemberState extends MemberReport {
 
 /** Returns as much as the member responds with in time. */
 export async function readMemberState(flags: StoreFlags, origin: string): Promise<MemberState> {
-  const agent = await openAgent(flags);
+  const pool = await openPool(flags);
   const signal = AbortSignal.timeout(componentProbeTimeoutMs);
   const read = async (request: { path: string; method: 'GET' | 'POST'; body?: string }) => {
-    const { body } = await requestWith(agent, { origin, signal, ...request });
-    return body.json();
+    const { body } = await pool.request({ origin, signal, ...request });
+    return JSON.parse(await body.text());
   };
   // The first request to the gateway loads its code, which can time out on a slow disk. The report must arrive even then.
   const parts = await Promise.allSettled([
     read({ path: memberReportPath, method: 'GET' }),
     read({ path: '/v3/maintenance/status', method: 'POST', body: '{}' }),
   ]);
-  await agent.destroy();
+  pool.destroy();
   return Object.assign({}, ...parts.map((part) => (part.status === 'fulfilled' ? part.value : {})));
 }
 
 async function listMembers(flags: StoreFlags): Promise<readonly Member[]> {
-  const agent = await openAgent(flags);
+  const pool = await openPool(flags);
   const signal = AbortSignal.timeout(componentProbeTimeoutMs);
   const listAt = async (origin: string) => {
-    const { body } = await requestWith(agent, { origin, path: '/v3/cluster/member/list', method: 'POST', body: '{}', signal });
-    const { members } = (await body.json()) as { readonly members?: readonly Member[] }; // the cast assumes etcd's JSON format
+    const { body } = await pool.request({ origin, path: '/v3/cluster/member/list', method: 'POST', body: '{}', signal });
+    const { members }: { readonly members?: readonly Member[] } = JSON.parse(await body.text());
     if (!Array.isArray(members)) throw new Error(`${origin} returned no members`);
     return members;
   };
   try {
     return await Promise.any(flags.etcdServers.map(listAt));
   } finally {
-    await agent.destroy();
+    pool.destroy();
   }
 }
 

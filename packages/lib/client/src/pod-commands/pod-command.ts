@@ -5,7 +5,6 @@ import type { ApiClient } from '../api-client.ts';
 import { commandPingMs, inputMessageBytesMax } from '../limits.ts';
 import { resourcePath } from '../resource-type.ts';
 import { ConnectionError } from '../transport/connection-error.ts';
-import { openCommandSocket } from './command-socket.ts';
 
 export interface ContainerName {
   readonly namespace: string;
@@ -76,6 +75,7 @@ async function converse(client: ApiClient, pathAndQuery: string, streams: Comman
     cleanup.defer(() => void stream?.off('error', failed.reject));
   }
 
+  const { openCommandSocket } = await import('./command-socket.ts'); // loaded lazily to save memory
   const { socket, server } = await openCommandSocket(client, pathAndQuery, signal);
   cleanup.defer(() => socket.terminate());
   const abort = () => failed.reject(signal.reason);

@@ -1,4 +1,5 @@
-import type { Dispatcher } from 'undici';
+import type { IncomingHttpHeaders } from 'node:http';
+import type { ResponseBody } from '@flotilla/http/dial';
 
 export type Query = Readonly<Record<string, string | number | boolean | undefined>>;
 
@@ -20,7 +21,7 @@ export interface RawRequest {
 
 export interface RawResponse {
   readonly code: number;
-  readonly headers: Dispatcher.ResponseData['headers'];
-  readonly body: Dispatcher.ResponseData['body'];
+  readonly headers: IncomingHttpHeaders;
+  readonly body: ResponseBody;
   readonly server: string;
 }

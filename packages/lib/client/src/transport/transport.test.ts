@@ -1,11 +1,16 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { createServer as createHttpServer } from 'node:http';
 import { type AddressInfo, createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { ManualClock, seededRandom, silentLogger } from '@flotilla/base';
 import { longRun, requires } from '@flotilla/testing';
+import { loadKubeconfig } from '../kubeconfig.ts';
+import { kubeconfigAgeMsMax } from '../limits.ts';
 import { SilentApiError } from './connection-error.ts';
 import { Transport } from './transport.ts';
 
@@ -24,6 +29,28 @@ test('an abort rejects a request during its TLS handshake', async (t) => {
   });
   stop.abort(new Error('deadline exceeded'));
   await assert.rejects(Promise.race([response, setImmediate()]), /deadline exceeded/);
+});
+
+test('a closed client sends nothing, even after its kubeconfig has changed', async (t) => {
+  const server = createHttpServer((_, response) => response.end()).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'flotilla-transport-'));
+  t.after(() => server.close().closeAllConnections());
+  const path = join(folder.path, 'kubeconfig');
+  const write = (token: string) => {
+    const clusters = [{ name: 'a', cluster: { server: `http://127.0.0.1:${(server.address() as AddressInfo).port}` } }];
+    const contexts = [{ name: 'a', context: { cluster: 'a', user: 'a' } }];
+    writeFileSync(path, JSON.stringify({ 'current-context': 'a', clusters, contexts, users: [{ name: 'a', user: { token } }] }));
+  };
+  write('first');
+  const clock = new ManualClock();
+  const transport = new Transport({ connection: await loadKubeconfig(path), clock, random: seededRandom(1), log: silentLogger });
+  await transport.close();
+
+  write('second');
+  clock.advance(kubeconfigAgeMsMax);
+  await assert.rejects(transport.request({ method: 'GET', path: '/' }), /the HTTP client is closed/);
+  assert.equal(transport.connection.token, 'second');
 });
 
 test("a command's timeout ends the wait for a response, but not a body that has begun", async (t) => {

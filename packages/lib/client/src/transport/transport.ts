@@ -4,8 +4,8 @@ import type { ClientHttp2Stream } from 'node:http2';
 import { jsonText } from '@flotilla/api';
 import type { Clock, Logger, Random } from '@flotilla/base';
 import { hasCode, randomInt, sleep } from '@flotilla/base';
-import { Agent, requestWith, unlessAborted, type Wire } from '@flotilla/http';
-import { connectorOf, type DialOptions, dial, type ExecCredential, ExecPlugin, nodeAgent } from '@flotilla/http/dial';
+import { unlessAborted, type Wire } from '@flotilla/http';
+import { ConnectionPool, type DialOptions, dial, type ExecCredential, ExecPlugin, nodeAgent } from '@flotilla/http/dial';
 import { type ConnectionConfig, loadKubeconfig, type RequestHeaders, sameConnection } from '../kubeconfig.ts';
 import {
   commandResponseMsMin,
@@ -15,6 +15,7 @@ import {
   pingSuspectMs,
   responseTimeoutMs,
   retryAfterAttemptsMax,
+  tcpKeepAliveMs,
 } from '../limits.ts';
 import { ConnectionError, mayHaveBeenSent, SilentApiError } from './connection-error.ts';
 import { dialOptionsOf } from './dial-options.ts';
@@ -63,11 +64,12 @@ export class Transport {
   /** The plugin's latest credential. */
   #credential: ExecCredential | undefined;
   #dialOptions: DialOptions;
-  #agent: Agent;
-  /** The agent for followed logs, each of which occupies a connection. */
-  #streams: Agent;
+  #pool: ConnectionPool;
+  /** The pool for followed logs, each of which occupies a connection. */
+  #streams: ConnectionPool;
   #watches: SharedConnections;
   #current: number;
+  #isClosed = false;
 
   constructor(options: TransportOptions) {
     if (options.connection.servers.length === 0) throw new RangeError('Transport: at least one server is needed');
@@ -78,8 +80,8 @@ export class Transport {
     this.#readAtMs = options.clock.monotonicMs();
     this.#plugin = options.connection.exec && new ExecPlugin(options.connection.exec, options.clock);
     this.#dialOptions = dialOptionsOf(options.connection);
-    this.#agent = this.#openAgent(connectionsMax);
-    this.#streams = this.#openAgent(null);
+    this.#pool = this.#openPool(connectionsMax);
+    this.#streams = this.#openPool();
     this.#watches = this.#openWatches();
     this.#current = randomInt(options.random, 0, options.connection.servers.length);
   }
@@ -131,11 +133,12 @@ export class Transport {
 
   /** Uses the current settings for new requests, and lets those in flight finish. */
   #reconnect(): void {
-    const before = [this.#agent, this.#streams];
+    if (this.#isClosed) return;
+    const before = [this.#pool, this.#streams];
     this.#dialOptions = dialOptionsOf({ ...this.#connection, ...this.#credential });
-    this.#agent = this.#openAgent(connectionsMax);
-    this.#streams = this.#openAgent(null);
-    for (const agent of before) void agent.close();
+    this.#pool = this.#openPool(connectionsMax);
+    this.#streams = this.#openPool();
+    for (const pool of before) pool.close();
     this.#watches.retire();
     this.#watches = this.#openWatches();
   }
@@ -158,24 +161,21 @@ export class Transport {
    * reads are retried; pending writes fail.
    */
   #abandon(server: string, error: Error): void {
-    if (server !== this.server) return;
+    if (server !== this.server || this.#isClosed) return;
     this.#options.log.warn({ server, error: error.message }, 'lost the connection to the API server; reconnecting');
     this.failed(server);
-    const agent = this.#agent;
-    this.#agent = this.#openAgent(connectionsMax);
-    void agent.destroy(error);
+    this.#pool.destroy(error);
+    this.#pool = this.#openPool(connectionsMax);
   }
 
-  /** @param connections per server; null for no limit */
-  #openAgent(connections: number | null): Agent {
-    return new Agent({
-      connections,
-      connect: connectorOf((url) => dial(url, this.#dialOptions)),
-      keepAliveTimeout: keepAliveMs,
-      keepAliveMaxTimeout: 2 * keepAliveMs,
-      headersTimeout: responseTimeoutMs,
-      bodyTimeout: responseTimeoutMs,
-      pipelining: 1,
+  /** @param connections the limit per server */
+  #openPool(connections?: number): ConnectionPool {
+    return new ConnectionPool({
+      dial: (url) => dial(url, this.#dialOptions),
+      connectionsMax: connections,
+      timeoutMs: responseTimeoutMs,
+      idleMs: keepAliveMs,
+      keepAliveMs: tcpKeepAliveMs,
     });
   }
 
@@ -231,11 +231,14 @@ export class Transport {
     return this.#watches.get(server, pathAndQuery, { accept, ...this.identity() });
   }
 
+  /** Fails the pending requests and all later ones. */
   async close(): Promise<void> {
+    this.#isClosed = true;
     this.wire?.close();
     this.#plugin?.close();
     this.#watches.destroy();
-    await Promise.all([this.#agent.destroy(), this.#streams.destroy()]);
+    this.#pool.destroy();
+    this.#streams.destroy();
   }
 
   async #withinCommandTimeout(request: RawRequest): Promise<RawResponse> {
@@ -323,23 +326,17 @@ export class Transport {
     const payload = !hasBody || typeof body === 'string' || Buffer.isBuffer(body) ? body : jsonText(body);
     if (this.wire !== undefined) return this.wire.request({ server, method, url, headers, body: payload?.toString() }, request);
 
-    const agent = request.streaming === true ? this.#streams : this.#agent;
+    const { streaming } = request;
+    const pool = streaming === true ? this.#streams : this.#pool;
     if (signal !== undefined) setMaxListeners(0, signal); // Requests share signals, and each adds two listeners.
-    const pending = requestWith(agent, {
-      origin: server,
-      path: url,
-      method,
-      headers,
-      body: payload ?? null,
-      ...(signal !== undefined && { signal }),
-      ...(request.streaming === true && { bodyTimeout: 0 }),
-    });
-
     // A connection attempt outlives an aborted request, and its failure must still cause a failover.
-    pending.catch((error: unknown) => {
-      if (signal?.aborted && !mayHaveBeenSent(error)) this.failed(server);
-    });
-    const response = await (signal === undefined ? pending : unlessAborted(pending, signal));
+    const onLateDialError = (error: unknown) => {
+      if (!mayHaveBeenSent(error)) this.failed(server);
+    };
+    const response = await pool.request(
+      { origin: server, path: url, method, headers, body: payload, signal, streaming },
+      onLateDialError,
+    );
     return { code: response.statusCode, headers: response.headers, body: response.body, server };
   }
 }

@@ -100,7 +100,7 @@ function bodyOf(chunks: EventStream, streaming = false): RawResponse['body'] {
   };
   const readers = { text, dump: async () => {} };
   const body = streaming ? Object.assign(Readable.from(bytesOf(chunks)), readers) : readers;
-  return body as unknown as RawResponse['body']; // The cast is safe, because this package uses no other part of undici's body.
+  return body as unknown as RawResponse['body']; // The cast is safe, because this package uses no other part of an unstreamed body.
 }
 
 async function* bytesOf(chunks: EventStream): AsyncGenerator<Buffer> {

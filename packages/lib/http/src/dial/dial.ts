@@ -11,7 +11,7 @@ import type { SlowHandshakes } from './slow-handshakes.ts';
 import { hostAndPort, openTunnel, ProxyError, portOf, sendConnect } from './tunnel.ts';
 
 /** The defaults of Go's HTTP client. */
-const defaults = { timeoutMs: 30_000, keepAliveMs: 30_000 };
+export const dialDefaults = { timeoutMs: 30_000, keepAliveMs: 30_000 };
 
 const timers: Pick<Clock, 'after'> = {
   after(delayMs, fn) {
@@ -55,7 +55,7 @@ export async function dial(url: URL, options: DialOptions): Promise<Socket> {
   for (const route of options.router === undefined ? [{}] : await options.router(url)) {
     const deadline = new AbortController();
     const expire = () => deadline.abort(connectTimeoutError({ host: urlHost(url), port: portOf(url) }));
-    const timeoutMs = options.timeoutMs ?? defaults.timeoutMs;
+    const timeoutMs = options.timeoutMs ?? dialDefaults.timeoutMs;
     const extensionMs = slowHandshakes?.extensionMs(url) ?? 0;
 
     let socket: Socket | undefined;
@@ -113,7 +113,7 @@ async function follow(route: Route, url: URL, options: DialOptions, signal: Abor
   }
   const socket = await connectToHost({ host: urlHost(url), port: portOf(url) }, signal);
   socket.allowHalfOpen = false;
-  return socket.setKeepAlive(true, options.keepAliveMs ?? defaults.keepAliveMs);
+  return socket.setKeepAlive(true, options.keepAliveMs ?? dialDefaults.keepAliveMs);
 }
 
 async function secure(socket: Socket, url: URL, tls: ConnectionOptions | undefined, signal: AbortSignal): Promise<Socket> {

@@ -1,4 +1,6 @@
-export { connectorOf, type DialOptions, dial, nodeAgent, type Route, type Router } from './dial.ts';
+export { ConnectionPool } from './connection-pool.ts';
+export { type DialOptions, dial, nodeAgent, type Route, type Router } from './dial.ts';
+export { type ResponseBody, responseTimeoutCode } from './exchange.ts';
 export { type ExecConfig, type ExecCredential, ExecPlugin, parseExecConfig } from './exec-plugin.ts';
 export { followRedirects, type RedirectedRequest } from './follow-redirects.ts';
 export { HttpClient } from './http-client.ts';

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { createSecureServer } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
+import { ConnectionPool, dial } from '@flotilla/http/dial';
 import { selfSignedPair } from '@flotilla/process';
-import { Agent, request } from 'undici';
 import { looksLikeRejectedCertificate } from './rejected-certificate.ts';
 
 test('a rejected certificate of either side is told from a member that is off', async (t) => {
@@ -12,11 +12,11 @@ test('a rejected certificate of either side is told from a member that is off', 
   const member = createSecureServer({ ...current, allowHTTP1: true, requestCert: true, rejectUnauthorized: true });
   await once(member.listen(0, '127.0.0.1'), 'listening');
   t.after(() => member.close());
-  const url = `https://127.0.0.1:${(member.address() as AddressInfo).port}`;
+  const origin = `https://127.0.0.1:${(member.address() as AddressInfo).port}`;
   const failureWith = (ca: string) => {
-    const dispatcher = new Agent({ allowH2: false, connect: { ...former, ca } });
-    t.after(() => dispatcher.destroy());
-    return request(url, { dispatcher }).catch((error: unknown) => error);
+    const pool = new ConnectionPool({ dial: (url) => dial(url, { tls: { ...former, ca } }), timeoutMs: 30_000, idleMs: 30_000 });
+    t.after(() => pool.destroy());
+    return pool.request({ origin, path: '/', method: 'GET' }).catch((error: unknown) => error);
   };
 
   assert.ok(looksLikeRejectedCertificate(await failureWith(former.ca)));

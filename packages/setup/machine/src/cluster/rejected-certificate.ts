@@ -1,7 +1,7 @@
 import { ConnectionError } from '@flotilla/client';
 
 /** A member closes the connection without a TLS alert if it does not trust the client. One that is off never accepts it. */
-const closedByMember: readonly unknown[] = ['UND_ERR_SOCKET', 'ECONNRESET', 'EPIPE'];
+const closedByMember: readonly unknown[] = ['ECONNRESET', 'EPIPE'];
 
 /** Whether a request to a store member failed as it does when either side rejects the other's certificate. */
 export function looksLikeRejectedCertificate(error: unknown): boolean {

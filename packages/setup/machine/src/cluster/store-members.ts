@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { certificateNames, type Host, storePeerUrl } from '@flotilla/cluster';
+import { ConnectionPool, dial } from '@flotilla/http/dial';
 import type { NamedMember } from '@flotilla/operations';
 import { ConfigError, systemClock } from '@flotilla/process';
-import { Agent, request } from 'undici';
 import { probePort } from '../local/probe-server.ts';
 import { promotionWaitMs } from '../waiting/limits.ts';
 import { type ReportMilestone, waitFor } from '../waiting/wait-for.ts';
@@ -54,21 +54,21 @@ async function probeMember(member: Member): Promise<BlockingMember> {
 /** Lists and changes the members of a running store through etcd's JSON gateway. */
 export class StoreMembers {
   readonly #addresses: readonly string[];
-  readonly #agent: Agent;
+  readonly #pool: ConnectionPool;
 
   /** @param addresses the members' hosts; the first reachable one is used */
   constructor(addresses: readonly string[], pki: string) {
     const read = (name: string) => readFileSync(join(pki, name), 'utf8');
     this.#addresses = addresses;
-    this.#agent = new Agent({
-      allowH2: false,
-      headersTimeout: responseMs,
-      connect: {
-        timeout: connectMs,
-        ca: read(`${certificateNames.storeCa}.crt`),
-        cert: read(`${certificateNames.storeClient}.crt`),
-        key: read(`${certificateNames.storeClient}.key`),
-      },
+    const tls = {
+      ca: read(`${certificateNames.storeCa}.crt`),
+      cert: read(`${certificateNames.storeClient}.crt`),
+      key: read(`${certificateNames.storeClient}.key`),
+    };
+    this.#pool = new ConnectionPool({
+      dial: (url) => dial(url, { tls, timeoutMs: connectMs }),
+      timeoutMs: responseMs,
+      idleMs: responseMs,
     });
   }
 
@@ -196,8 +196,8 @@ export class StoreMembers {
     await this.#call('cluster/member/update', { ID: own.ID, peerURLs: [storePeerUrl(address)] });
   }
 
-  close(): Promise<void> {
-    return this.#agent.destroy();
+  async close(): Promise<void> {
+    this.#pool.destroy();
   }
 
   async #call<T>(method: string, body: object): Promise<T> {
@@ -212,10 +212,15 @@ export class StoreMembers {
   async #send(path: string, body: string | undefined): Promise<{ url: string; code: number; text: string }> {
     let failure: unknown = new ConfigError('no store member is known');
     for (const address of this.#addresses) {
-      const url = `https://${address}:${clientPort}/${path}`;
+      const origin = `https://${address}:${clientPort}`;
       try {
-        const response = await request(url, { ...(body !== undefined && { method: 'POST', body }), dispatcher: this.#agent });
-        return { url, code: response.statusCode, text: await response.body.text() };
+        const response = await this.#pool.request({
+          origin,
+          path: `/${path}`,
+          method: body === undefined ? 'GET' : 'POST',
+          body,
+        });
+        return { url: `${origin}/${path}`, code: response.statusCode, text: await response.body.text() };
       } catch (error) {
         failure = error;
       }

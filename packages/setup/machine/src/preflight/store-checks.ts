@@ -11,9 +11,9 @@ import {
   type StateDir,
   storeOf,
 } from '@flotilla/cluster';
+import { ConnectionPool, dial } from '@flotilla/http/dial';
 import { systemClock } from '@flotilla/process';
 import { connectTcp, readLimited } from '@flotilla/system';
-import { Agent, request } from 'undici';
 import { discoveryTimeoutMs } from '../waiting/limits.ts';
 import type { Check } from './check.ts';
 
@@ -74,15 +74,16 @@ export async function getFromStore(
   store: ExternalStore,
 ): Promise<{ readonly statusCode: number; readonly text: string }> {
   const [ca, cert, key] = [store.caFile, store.certFile, store.keyFile].map((file) => file && readLimited(file).toString());
-  const dispatcher = new Agent({
-    allowH2: false,
-    connect: { ca, cert, key, timeout: discoveryTimeoutMs },
-    headersTimeout: discoveryTimeoutMs,
+  const timeoutMs = discoveryTimeoutMs;
+  const pool = new ConnectionPool({
+    dial: (to) => dial(to, { tls: { ca, cert, key }, timeoutMs }),
+    timeoutMs,
+    idleMs: timeoutMs,
   });
   try {
-    const { statusCode, body } = await request(url, { dispatcher });
+    const { statusCode, body } = await pool.request({ origin: url.origin, path: url.pathname + url.search, method: 'GET' });
     return { statusCode, text: await body.text() };
   } finally {
-    await dispatcher.destroy();
+    pool.destroy();
   }
 }

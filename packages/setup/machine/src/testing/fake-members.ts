@@ -1,6 +1,6 @@
 import type { TestContext } from 'node:test';
 import { storePeerUrl } from '@flotilla/cluster';
-import { Agent, type Dispatcher, MockAgent } from 'undici';
+import { ConnectionPool } from '@flotilla/http/dial';
 
 /** The member `cpN` has the ID N, and the address 192.0.2.N. */
 export interface FakeMember {
@@ -15,6 +15,8 @@ export interface FakeMember {
 export function fakeMember(number: number, changes: Partial<FakeMember> = {}): FakeMember {
   return { id: String(number), name: `cp${number}`, address: `192.0.2.${number}`, state: 'ready', revision: 1, ...changes };
 }
+
+type Request = Parameters<ConnectionPool['request']>[0];
 
 interface Body {
   readonly ID?: string;
@@ -34,15 +36,15 @@ export class FakeMembers {
 
   constructor(t: TestContext, members: FakeMember[]) {
     this.members = members;
-    const { dispatch } = Agent.prototype;
-    const send = (options: Dispatcher.DispatchOptions, handler: Dispatcher.DispatchHandler) => this.#send(options, handler);
-    t.mock.method(Agent.prototype, 'dispatch', function (this: Agent, ...args: Parameters<typeof send>) {
-      return String(args[0].origin).endsWith(':2379') ? send(...args) : dispatch.apply(this, args);
+    const { request } = ConnectionPool.prototype;
+    const send = async (options: Request) => this.#send(options);
+    t.mock.method(ConnectionPool.prototype, 'request', function (this: ConnectionPool, ...args: Parameters<typeof request>) {
+      return args[0].origin.endsWith(':2379') ? send(args[0]) : request.apply(this, args);
     });
   }
 
-  #send(options: Dispatcher.DispatchOptions, handler: Dispatcher.DispatchHandler): boolean {
-    const { origin, hostname } = new URL(String(options.origin));
+  #send(options: Request) {
+    const { hostname } = new URL(options.origin);
     this.contacted.add(hostname);
     const member = this.members.find(({ address }) => address === hostname);
     if (member === undefined || member.state === 'down' || member.state === 'untrusted') {
@@ -52,9 +54,7 @@ export class FakeMembers {
 
     if (options.path.startsWith('/readyz') && options.method !== 'GET') throw new Error('a health check must use GET');
     const [status, response] = this.#respond(member, options.path, JSON.parse(String(options.body ?? '{}')));
-    const pool = new MockAgent().get(origin);
-    pool.intercept({ path: options.path, method: options.method }).reply(status, response);
-    return pool.dispatch(options, handler);
+    return { statusCode: status, body: { text: async () => JSON.stringify(response) } };
   }
 
   #respond({ state, revision }: FakeMember, path: string, body: Body): readonly [number, object] {

@@ -114,7 +114,7 @@ export class ComposeHost {
       if (await prober.healthy(loadbalancer)) break;
       await sleep(systemClock, apiProbeIntervalMs);
     }
-    await prober.close();
+    prober.close();
   }
 
   async #reportHealth(supervisor: Supervisor, signal: AbortSignal): Promise<never> {

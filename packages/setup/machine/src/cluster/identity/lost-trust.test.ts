@@ -54,7 +54,7 @@ function textOfStoreHost(t: TestContext, ...codes: (string | undefined)[]) {
 }
 
 test('a store host whose only running peer has another CA is told to reset or how to return', async (t) => {
-  const text = await textOfStoreHost(t, 'UND_ERR_SOCKET', 'ECONNREFUSED');
+  const text = await textOfStoreHost(t, 'ECONNRESET', 'ECONNREFUSED');
   assert.match(text ?? '', /"flotilla reset" here; otherwise, "flotilla rejoin"/);
 });
 

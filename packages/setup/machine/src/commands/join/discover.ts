@@ -1,10 +1,9 @@
 import { type ConnectionOptions, checkServerIdentity } from 'node:tls';
 import { errorMessage, sleep } from '@flotilla/base';
-import { connectorOf, dial } from '@flotilla/http/dial';
+import { ConnectionPool, dial } from '@flotilla/http/dial';
 import { pollMs } from '@flotilla/operations';
 import { ConfigError, systemClock, withProgress } from '@flotilla/process';
 import { connectTcp, FileTooLargeError, readLimitedAsync } from '@flotilla/system';
-import { Agent, request } from 'undici';
 import type { BootstrapToken } from '../../config/tokens/bootstrap-token.ts';
 import { type ClusterInfo, pinnedCas, signatureBy, verifyClusterInfo } from '../../config/tokens/cluster-info.ts';
 import { admitAdvice } from '../../preflight/peer-ports.ts';
@@ -38,13 +37,13 @@ export async function discoverCluster(
 ): Promise<Discovery> {
   await checkListening(endpoint, ownAddress);
 
-  const agent = agentWith({ rejectUnauthorized: false });
+  const pool = poolWith({ rejectUnauthorized: false });
   let deadlineMs: number | undefined;
   try {
     for (;;) {
       const { data, clusterMs } = await withProgress(
         () => `Waiting for a response from ${endpoint}`,
-        readClusterInfo(endpoint, agent),
+        readClusterInfo(endpoint, pool),
       );
       deadlineMs ??= systemClock.monotonicMs() + signatureWaitMs;
       if (signatureBy(token, data) !== undefined) {
@@ -61,7 +60,7 @@ export async function discoverCluster(
       await sleep(systemClock, pollMs);
     }
   } finally {
-    await agent.destroy();
+    pool.destroy();
   }
 }
 
@@ -79,13 +78,13 @@ async function confirmOtherCas(
   const areAllPinned = ca.match(/-----BEGIN/g)?.length === pinned.length;
   if (areAllPinned) return;
 
-  const agent = agentWith({
+  const pool = poolWith({
     ca: [...pinned],
     allowPartialTrustChain: true,
     checkServerIdentity: (_, certificate) => checkServerIdentity('kubernetes.default.svc', certificate),
   });
   try {
-    const verified = await readClusterInfo(endpoint, agent);
+    const verified = await readClusterInfo(endpoint, pool);
     if (verified.data['kubeconfig'] !== data['kubeconfig']) throw new Error('its CAs have changed');
   } catch (error) {
     throw new ConfigError(
@@ -93,16 +92,13 @@ async function confirmOtherCas(
         'check the clock of this machine, and print a new command with "flotilla token create --print-join-command"',
     );
   } finally {
-    await agent.destroy();
+    pool.destroy();
   }
 }
 
-function agentWith(tls: ConnectionOptions): Agent {
-  return new Agent({
-    allowH2: false,
-    connect: connectorOf((url) => dial(url, { tls, timeoutMs: slowDiscoveryTimeoutMs })),
-    headersTimeout: slowDiscoveryTimeoutMs,
-  });
+function poolWith(tls: ConnectionOptions): ConnectionPool {
+  const timeoutMs = slowDiscoveryTimeoutMs;
+  return new ConnectionPool({ dial: (url) => dial(url, { tls, timeoutMs }), timeoutMs, idleMs: timeoutMs });
 }
 
 /** Distinguishes a wrong address or a firewall, which should fail quickly, from a slow server. */
@@ -123,13 +119,13 @@ function unreachable(endpoint: string, error: unknown, advice = ''): ConfigError
   );
 }
 
-async function readClusterInfo(endpoint: string, dispatcher: Agent): Promise<ClusterInfoResponse> {
+async function readClusterInfo(endpoint: string, pool: ConnectionPool): Promise<ClusterInfoResponse> {
   const url = `https://${endpoint}${path}`;
   let code: number;
   let text: string;
   let date: string;
   try {
-    const response = await request(url, { dispatcher });
+    const response = await pool.request({ origin: `https://${endpoint}`, path, method: 'GET' });
     code = response.statusCode;
     date = String(response.headers['date']);
     text = (await readLimitedAsync(`the response of ${endpoint}`, response.body)).toString();
