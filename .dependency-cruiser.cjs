@@ -187,6 +187,7 @@ const directoryRules = Object.keys({ ...allowed, ...directoryLayers }).flatMap((
 const ownDiskUsers = [
   ...['agent-paths', 'atomic-writer', 'container-mounts', 'fingerprint', 'host-paths', 'mount-point', 'tmpfs'],
   ...['volume-manager', 'volume-usage', 'plugins/empty-dir', 'plugins/files'],
+  ...['compose/mount-records', 'compose/mounted-files', 'compose/unpacked-archives', 'compose/writable-file'],
   ...['csi/csi-volumes', 'csi/device-users', 'csi/registrar', 'csi/standard-root-link', 'csi/volume-data'],
   ...['container-processes', 'file-pool', 'staged-volume', 'staging', 'volume-restores'],
 ];

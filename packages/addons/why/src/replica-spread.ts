@@ -6,6 +6,7 @@ import {
   type Draft,
   hardEffects,
   isReady,
+  isUnwrittenFileClaim,
   matchesLabelSelector,
   matchesRequiredNodes,
   type Node,
@@ -42,7 +43,7 @@ function spreadWarning(view: View, deployment: Persisted<Deployment>): Warning |
     .flatMap((set) => ownedBy(view, resourceTypes.pods, set))
     .filter((pod) => !podIsTerminal(pod) && pod.metadata.deletionTimestamp === undefined);
   const [first] = pods;
-  if (first === undefined || pods.length < 2 || isTiedToNode(first) || !isBehindService(view, first)) return undefined;
+  if (first === undefined || pods.length < 2 || isTiedToNode(view, first) || !isBehindService(view, first)) return undefined;
   const home = first.spec.nodeName;
   if (!pods.every((pod) => pod.spec.nodeName === home && isSettled(view, pod))) return undefined;
   const other = view
@@ -70,9 +71,11 @@ function isBehindService(view: View, { metadata }: Pod): boolean {
 }
 
 /** Whether its data, its devices or its author's wishes may be why the pod is where it is. */
-function isTiedToNode(pod: Persisted<Pod>): boolean {
+function isTiedToNode(view: View, pod: Persisted<Pod>): boolean {
   const { affinity, resourceClaims = [], volumes = [] } = pod.spec;
-  const hasData = claimNamesOf(pod).length > 0 || volumes.some(({ hostPath }) => hostPath !== undefined);
+  const claims = claimNamesOf(pod).map((name) => view.get(resourceTypes.persistentVolumeClaims, pod.metadata.namespace, name));
+  const hasData =
+    claims.some((claim) => !claim || !isUnwrittenFileClaim(claim)) || volumes.some(({ hostPath }) => hostPath !== undefined);
   const hasAffinity =
     affinity?.podAffinity !== undefined ||
     affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution !== undefined ||

@@ -67,7 +67,24 @@ export {
   isTmpfsOption,
   ulimitNames,
 } from './conventions/compose.ts';
-export { composeLimitsOf, parseComposeLimits, parseComposePod } from './conventions/compose-pod.ts';
+export {
+  type ArchivePart,
+  type ComposeFiles,
+  composeFileNames,
+  type FileArchive,
+  inlineArchiveBytesMax,
+  isFileClaim,
+  isUnwrittenFileClaim,
+  writtenVersionsOf,
+} from './conventions/compose-files.ts';
+export {
+  composeFilesOf,
+  composeLimitsOf,
+  hasFileArchive,
+  parseComposeFiles,
+  parseComposeLimits,
+  parseComposePod,
+} from './conventions/compose-pod.ts';
 export { consoleHeartbeat, consoleNames, cronJobLabel, isConsolePod, jobSpecOf } from './conventions/consoles.ts';
 export {
   type DiskRoom,

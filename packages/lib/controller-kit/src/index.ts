@@ -38,5 +38,5 @@ export { controllerOf, controllerReference, isControlledBy } from './owner-refer
 export { msUntilAvailable, podCondition, podIsActive, podIsAvailable, podIsReady } from './pod-state.ts';
 export { changed, matching, only, type Predicate } from './predicates.ts';
 export { tryEach } from './try-each.ts';
-export { claimReference, localProvisioner, volumeAnnotations } from './volume-claims.ts';
+export { claimReference, localProvisioner, localVolumeName, volumeAnnotations } from './volume-claims.ts';
 export { WorkQueue, type WorkQueueOptions } from './work-queue.ts';

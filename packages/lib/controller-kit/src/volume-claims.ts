@@ -22,3 +22,8 @@ export function claimReference({ metadata }: Persisted<PersistentVolumeClaim>): 
   const { name, namespace = '', uid, resourceVersion } = metadata;
   return { apiVersion: 'v1', kind: 'PersistentVolumeClaim', name, namespace, uid, resourceVersion };
 }
+
+/** The name of the volume that `localProvisioner` makes for a claim, and of its directory on the node. */
+export function localVolumeName({ metadata }: Pick<PersistentVolumeClaim, 'metadata'>): string {
+  return `pvc-${metadata.uid}`;
+}

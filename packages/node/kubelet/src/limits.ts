@@ -243,3 +243,9 @@ export const imagePeerLimits = { peersMax: 50, silenceMs: 30_000, bytesPerMsMin:
 
 /** How often a response shows that an image is still being verified or unpacked. */
 export const imageHeartbeatMs = 5_000;
+
+/**
+ * The files that Compose services mount. An unused archive lasts for one to two sweeps, so that a restarted service or a periodic
+ * task finds it. A written file is examined after it has settled. A claim lists the newest of the versions that were written.
+ */
+export const mountedFileLimits = { sweepMs: 10 * 60_000, settleMs: 250, claimTimeoutMs: 5_000, versionsMax: 100 } as const;

@@ -1,5 +1,6 @@
 import {
   claimNamesOf,
+  isUnwrittenFileClaim,
   type Persisted,
   type PersistentVolumeClaim,
   type Pod,
@@ -24,6 +25,7 @@ export function analyseClaim(view: View, claim: Claim): Analysis {
   const findings = [...claimProblems(view, claim), ...claimSizeProblems(view, claim)];
   const users = usersOf(view, claim, (pod) => !podIsTerminal(pod));
   let state = users.length === 0 ? 'is Pending, and no pod uses it yet' : `is Pending, for pod ${listText(users)}`;
+  if (isUnwrittenFileClaim(claim)) state = 'is for a mounted file, and needs no volume until a service writes to that';
   if (status?.phase === 'Bound') state = `is bound to volume ${spec.volumeName}`;
   if (status?.phase === 'Lost') state = 'is Lost';
   return { summary: `PersistentVolumeClaim ${metadata.name} ${state}.`, findings };

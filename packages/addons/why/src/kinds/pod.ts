@@ -133,6 +133,8 @@ function setUpFix(pod: Pod, reason: string, message: string): string {
   const ofNode = nodeShortageFix(pod, message) ?? isolationFix(pod, message);
   if (ofNode !== undefined) return ofNode;
   if (message.includes('still being restored')) return 'Wait for the restore. "flotilla status" says what the volume waits for.';
+  if (message.includes('cannot provide the mounted files'))
+    return 'Release the Compose project again, which sends what the cluster lacks. If the disk of the node is full, free space there.';
   return /Mount|Volume/.test(reason)
     ? 'Correct the volume, or create what it refers to.'
     : "Check the node's container runtime and network.";

@@ -90,6 +90,7 @@ test('a pod waits for the node label only if a node would take it otherwise', ()
     'NoComposeNode',
   );
   assert.equal(problems(analyse([pending(), able({})])), 'Unschedulable');
+  assert.equal(problems(analyse([pending({ 'flotilla.local/compose-files': 'true' }), able({})])), 'NoComposeNode');
   assert.equal(problems(analyse([pending({ disk: 'ssd' })])), 'NodeSelectorMismatch');
 });
 
@@ -117,4 +118,9 @@ test('a process that the kernel has killed is named while its container runs on'
   const event = podEvent('ProcessOOMKilled', 'The kernel killed a process for lack of memory');
   assert.equal(problems(analyse([since(900), event])), 'ProcessOOMKilled');
   assert.equal(problems(analyse([since(-60), event])), '');
+});
+
+test('a pod that cannot see what another node has written to its mounted file is a problem', () => {
+  const running = fromCompose(podWith({}, { ready: true }));
+  assert.equal(problems(analyse([running, podEvent('MountedFileElsewhere', 'A pod on another node…')])), 'MountedFileElsewhere');
 });

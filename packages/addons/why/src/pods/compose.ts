@@ -1,4 +1,4 @@
-import { type Container, composeLimitsOf, composeNames, type Pod, parseComposePod } from '@flotilla/api';
+import { type Container, composeFileNames, composeLimitsOf, composeNames, type Pod, parseComposePod } from '@flotilla/api';
 import { eventsOf } from '../view.ts';
 import { nodeShortageFix } from './start-advice.ts';
 import type { Cause, Subject } from './subject.ts';
@@ -55,5 +55,17 @@ export function clampedLimits({ view, pod, title }: Subject): Cause | undefined 
     cause: `${title} runs with other limits than it asks for`,
     evidence: [...new Set(messages)],
     fix: `If it works, nothing is needed. Otherwise raise the limit on node ${pod.spec.nodeName}, or change ${composeServiceText(pod)}.`,
+  };
+}
+
+export function unsharedFile({ view, pod, title }: Subject): Cause | undefined {
+  const { elsewhereReason: reason } = composeFileNames;
+  const event = eventsOf(view, pod).find((one) => one.reason === reason);
+  if (event === undefined) return undefined;
+  return {
+    reason,
+    cause: `${title} has an outdated copy of a mounted file, and no node has both that file and its other data`,
+    evidence: [event.message],
+    fix: `Before its pod is replaced, mount a file of its own in ${composeServiceText(pod)}, and release again.`,
   };
 }

@@ -4,7 +4,7 @@ import { batchSecondsMin, controllerGraceSeconds, recoveredSeconds, stableRunSec
 import { count, flag, kubectl, patchCommand } from '../text.ts';
 import { eventsOf, eventTime, isRecent, quotable, secondsSince, type View } from '../view.ts';
 import { workloadCommand, workloadScope } from '../workloads.ts';
-import { clampedLimits, composeServiceText, failedFill, healthyWithinSeconds, limitsEvidence } from './compose.ts';
+import { clampedLimits, composeServiceText, failedFill, healthyWithinSeconds, limitsEvidence, unsharedFile } from './compose.ts';
 import { deviceProblem } from './devices.ts';
 import { exitsWithError, logEvidence } from './exit.ts';
 import { imageProblem, imageReasons } from './image.ts';
@@ -47,7 +47,7 @@ export function containerProblems(view: View, pod: Persisted<Pod>): readonly Fin
       crashed(subject) ??
       lostProcess(subject) ??
       notReady(subject) ??
-      (isInit && !isSidecar ? blocking(subject) : clampedLimits(subject));
+      (isInit && !isSidecar ? blocking(subject) : (unsharedFile(subject) ?? clampedLimits(subject)));
     if (cause === undefined) return [];
     return finding(pod, cause.root === undefined ? { scope: workloadScope(view, pod, container.name), ...cause } : cause);
   });

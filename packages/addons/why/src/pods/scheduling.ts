@@ -1,6 +1,7 @@
 import {
   claimNamesOf,
   compareQuantities,
+  composeFileNames,
   composeNames,
   type Draft,
   isReady,
@@ -69,12 +70,16 @@ export function schedulingProblems(view: View, pod: Persisted<Pod>): readonly Fi
     volumes.every((volume) => canReach(node, volume)) && (terms?.some((term) => matchesTerm(term, node)) ?? true);
   const candidates = selected.filter(isAllowed);
 
-  const { [composeNames.nodeLabel]: composeLabel, ...otherLabels } = pod.spec.nodeSelector ?? {};
+  const {
+    [composeNames.nodeLabel]: composeLabel,
+    [composeFileNames.nodeLabel]: filesLabel,
+    ...otherLabels
+  } = pod.spec.nodeSelector ?? {};
   if (composeLabel === 'true' && !candidates.some((node) => obstaclesOn(node, pod).every(isConditionTaint))) {
     const unable = nodes.filter(
       (node) => hasLabels(node, otherLabels) && isAllowed(node) && obstaclesOn(node, pod).every(isConditionTaint),
     );
-    if (unable.length > 0) return report(noComposeNode(pod, unable));
+    if (unable.length > 0) return report(noComposeNode(pod, unable, (filesLabel ? composeFileNames : composeNames).nodeLabel));
   }
 
   const own = nodes.length > 0 && selected.length === 0 ? noSelectedNode(pod, nodes) : tooLarge(view, pod, selected);
@@ -112,14 +117,14 @@ function notAttempted(view: View, pod: Persisted<Pod>): Cause | undefined {
 }
 
 /** @param nodes those that would take the pod if they had the label. Their kubelets remove one that is set by hand. */
-function noComposeNode({ metadata }: Persisted<Pod>, nodes: readonly Persisted<Node>[]): Cause {
+function noComposeNode({ metadata }: Persisted<Pod>, nodes: readonly Persisted<Node>[], label: string): Cause {
   const described = nodes.map(
     (node) => `${node.metadata.name} (${node.status?.nodeInfo?.containerRuntimeVersion ?? 'unknown runtime'})`,
   );
   return {
     reason: 'NoComposeNode',
     cause: `Pod ${metadata.name} comes from a Compose file, but no node that it can use runs such pods`,
-    evidence: [`Without the label ${composeNames.nodeLabel}: ${listText(described)}`],
+    evidence: [`Without the label ${label}: ${listText(described)}`],
     fix: 'Upgrade Flotilla on such a node, and let it use the built-in runtime. Its kubelet then sets the label.',
   };
 }

@@ -1,5 +1,7 @@
 import {
   claimNameOf,
+  hasFileArchive,
+  isUnwrittenFileClaim,
   type Persisted,
   type PersistentVolume,
   type PersistentVolumeClaim,
@@ -39,11 +41,19 @@ export function readClaims(pod: Persisted<Pod>, names: readonly string[], storag
       const { namespace } = pod.metadata;
       return `PVC ${namespace}/${name} was not created for pod ${namespace}/${pod.metadata.name} (pod is not owner)`;
     }
+    if (isFloating(pod, claim)) continue;
     if (isBound(claim)) bound.push(storage.volume(claim.spec.volumeName ?? ''));
     else if (isDelayed(claim, storage)) delayed.push(claim);
     else waiting = true;
   }
   return waiting ? 'pod has unbound immediate PersistentVolumeClaims' : { bound, delayed };
+}
+
+/** The claim of a file that a Compose service mounts gets its node from the kubelet on which the file is first written. */
+function isFloating(pod: Pod, claim: Claim): boolean {
+  if (!isUnwrittenFileClaim(claim) || claim.metadata.annotations?.[volumeAnnotations.selectedNode] !== undefined) return false;
+  const volumes = (pod.spec.volumes ?? []).filter((volume) => claimNameOf(pod, volume) === claim.metadata.name);
+  return volumes.every(({ name }) => hasFileArchive(pod, name));
 }
 
 export function isBound({ metadata, spec }: PersistentVolumeClaim): boolean {

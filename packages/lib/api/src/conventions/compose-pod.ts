@@ -1,8 +1,10 @@
 import { type ComposeLimits, type ComposePod, composeNames, isComposeHostName, isTmpfsOption, ulimitNames } from './compose.ts';
+import { type ComposeFiles, composeFileNames } from './compose-files.ts';
 
 type Check = (value: unknown) => boolean;
 type Fields<T> = Readonly<Record<keyof T, readonly [check: Check, expected: string]>>;
 type Annotations = Readonly<Record<string, string>> | undefined;
+type Annotated = { readonly metadata?: { readonly annotations?: Annotations } | undefined };
 
 const matches =
   (pattern: RegExp): Check =>
@@ -56,6 +58,17 @@ const limitFields: Fields<ComposeLimits> = {
   ],
 };
 
+const fileFields: Fields<ComposeFiles> = {
+  archives: [mapOf(matches(/^[a-z0-9-]+$/), matches(/^(file|directory)$/)), '"file" or "directory" for the name of each volume'],
+  owners: [
+    mapOf(
+      () => true,
+      (pair) => Array.isArray(pair) && pair.length === 2 && pair.every((id) => integerFrom(0)(id) && id < 2 ** 32),
+    ),
+    'a user ID and a group ID for each path',
+  ],
+};
+
 /**
  * Reads a pod's Compose annotation.
  * @returns undefined if the pod has none
@@ -77,6 +90,24 @@ export function composeLimitsOf(annotations: Annotations): ComposeLimits {
   } catch {
     return {};
   }
+}
+
+/** Like `parseComposePod`, for the annotation with its mounted files. */
+export function parseComposeFiles(annotations: Annotations): ComposeFiles | undefined {
+  return parse(annotations, composeFileNames.podAnnotation, fileFields);
+}
+
+/** As `composeLimitsOf`, for the mounted files of a pod or a template. */
+export function composeFilesOf({ metadata }: Annotated): ComposeFiles {
+  try {
+    return parseComposeFiles(metadata?.annotations) ?? {};
+  } catch {
+    return {};
+  }
+}
+
+export function hasFileArchive(pod: Annotated, volume: string): boolean {
+  return Object.hasOwn(composeFilesOf(pod).archives ?? {}, volume);
 }
 
 function parse(annotations: Annotations, key: string, fields: Fields<Record<string, unknown>>): object | undefined {

@@ -30,7 +30,13 @@ const directoryBytes = 512;
  */
 export class LayerTree {
   readonly #root = newDirectory(undefined, '');
+  readonly #hasWhiteouts: boolean;
   #metadataBytes = 0;
+
+  /** @param hasWhiteouts false for an archive that is no layer, in which every name is that of a file */
+  constructor(hasWhiteouts = true) {
+    this.#hasWhiteouts = hasWhiteouts;
+  }
 
   /**
    * Adds a tar entry to the tree.
@@ -46,7 +52,7 @@ export class LayerTree {
       return undefined;
     }
     const dir = this.#resolve(parts, given);
-    if (base.startsWith(whiteoutPrefix)) {
+    if (this.#hasWhiteouts && base.startsWith(whiteoutPrefix)) {
       const deleted = base.slice(whiteoutPrefix.length);
       if (['', '.', '..'].includes(deleted)) throw invalid(given, 'is not a valid whiteout');
       if (base === opaqueMarker) dir.isOpaque = true;

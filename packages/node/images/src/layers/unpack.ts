@@ -26,8 +26,8 @@ export async function unpackLayer(
   rights: FilePrivileges,
   signal?: AbortSignal,
   requireRoom = unlimitedRoom,
+  tree = new LayerTree(),
 ): Promise<UnpackedLayer> {
-  const tree = new LayerTree();
   const takeRoom = inSteps(requireRoom);
   const counts = { sizeBytes: 0, deviceNodesLeftOut: 0 };
   async function* rewritten(): AsyncIterable<Buffer> {

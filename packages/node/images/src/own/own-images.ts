@@ -19,8 +19,8 @@ interface OwnProgram {
 const programsDir = join(checkoutRoot, 'packages/node/kubelet/images');
 const searchPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
-/** Tools for `kubectl exec` and probes. Those that the host lacks are omitted. */
-const shellTools = ['cat', 'date', 'env', 'find', 'hostname', 'id', 'ls', 'sleep', 'touch'];
+/** Tools for `kubectl exec`, for probes, and for the copy of data into a claim. Those that the host lacks are omitted. */
+const shellTools = ['cat', 'date', 'env', 'find', 'hostname', 'id', 'ls', 'sleep', 'sync', 'tar', 'touch'];
 
 const baseFiles: readonly LocalFile[] = [
   { path: '/tmp', folderMode: 0o1777 },

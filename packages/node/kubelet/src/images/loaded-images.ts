@@ -9,20 +9,22 @@ import {
 } from '@flotilla/api';
 import { type Clock, errorMessage, type Logger, sleepUnlessAborted } from '@flotilla/base';
 import type { ImageRemoval, RemovedImages } from '@flotilla/client';
-import { type BlobStore, type LoadRecords, openBlobImage, type PullRecords, type RequireRoom } from '@flotilla/images';
+import { type BlobStore, type DiskUse, type LoadRecords, openBlobImage, type PullRecords } from '@flotilla/images';
 import type { ContainerRuntime, Image } from '@flotilla/runtimes';
 import { KeyedLock } from '../keyed-lock.ts';
 import { imageCatalogLimits } from '../limits.ts';
 import type { FetchBlobs } from './peer-blobs.ts';
 import { droppedImages, isMissingCatalog, unusedImages } from './removable-images.ts';
 
+type RequireRoomIn = (needed: DiskUse, directory?: string) => Promise<void>;
+
 export interface LoadedImagesOptions {
   readonly runtime: Pick<ContainerRuntime, 'imageStatus' | 'listImages' | 'removeImage' | 'removeUnusedImages' | 'addImage'>;
   readonly blobs: BlobStore;
   readonly records: LoadRecords;
   readonly pulls: Pick<PullRecords, 'forget' | 'grantsOf'>;
-  /** Guards the disk of the runtime's images. */
-  readonly requireRoom: RequireRoom;
+  /** Guards the disk of a directory, or else that of the runtime's images. */
+  readonly requireRoom: RequireRoomIn;
   readonly fetchBlobs: FetchBlobs;
   readonly clock: Clock;
   readonly log: Logger;
@@ -39,7 +41,7 @@ export interface LoadedImagesOptions {
  */
 export class LoadedImages {
   readonly blobs: BlobStore;
-  readonly requireRoom: RequireRoom;
+  readonly requireRoom: RequireRoomIn;
   readonly #options: LoadedImagesOptions;
   readonly #lock = new KeyedLock();
   /** After a failure, containers start without the catalog until this time on the monotonic clock. */
@@ -70,6 +72,17 @@ export class LoadedImages {
     const image = findLoadedImage(catalog, name);
     if (image !== undefined) await this.#apply(name, image, catalog);
     return image?.isPushed === true;
+  }
+
+  /**
+   * Gets the blobs of an entry that is no image, such as the archive of a Compose service's mounted files.
+   * @throws Error if they cannot be obtained
+   */
+  async fetchBlobs(name: string): Promise<void> {
+    const catalog = await this.#options.readCatalog(AbortSignal.timeout(imageCatalogLimits.timeoutMs));
+    const entry = findLoadedImage(catalog, qualifiedImageName(name));
+    if (entry === undefined) throw new Error(`the cluster no longer has ${name}; release the project again`);
+    await this.#fetch(entry, catalog);
   }
 
   /** False if the API server is Kubernetes', or has no Node authorizer. */

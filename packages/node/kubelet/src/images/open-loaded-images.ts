@@ -25,7 +25,7 @@ export function openLoadedImages(
     blobs,
     records: new LoadRecords(imageDir),
     pulls: new PullRecords(imageDir),
-    requireRoom: (needed) => room.require(needed),
+    requireRoom: (needed, directory) => room.require(needed, directory),
     fetchBlobs: peerBlobs(client, blobs, random, signal),
     readCatalog: (stop) => readImageCatalog(client, stop),
     clock,

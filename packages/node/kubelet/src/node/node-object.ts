@@ -1,5 +1,6 @@
 import {
   type ContainerImage,
+  composeFileNames,
   composeNames,
   declarableFeatures,
   endedNames,
@@ -63,6 +64,7 @@ const declaredFeatures = declarableFeatures.filter(isGateEnabled);
 
 /** The cloud controller manager removes this taint once it has initialized the node. */
 const uninitialized: Taint = { key: 'node.cloudprovider.kubernetes.io/uninitialized', value: 'true', effect: 'NoSchedule' };
+const composeLabels = [composeNames.nodeLabel, composeFileNames.nodeLabel, endedNames.nodeLabel];
 const providedIp = 'alpha.kubernetes.io/provided-node-ip';
 
 /** The Node as this kubelet registers it. */
@@ -82,7 +84,7 @@ export function newNode(facts: NodeProperties, status: NodeStatus): Node {
         ...labels,
         'kubernetes.io/arch': info.architecture,
         'kubernetes.io/os': 'linux',
-        ...(facts.appliesCompose && { [composeNames.nodeLabel]: 'true', [endedNames.nodeLabel]: 'true' }),
+        ...(facts.appliesCompose && Object.fromEntries(composeLabels.map((label) => [label, 'true']))),
       },
       annotations: {
         'volumes.kubernetes.io/controller-managed-attach-detach': 'true',
@@ -100,7 +102,7 @@ export function platformLabelsPatch(
   { metadata }: Node,
 ): Readonly<Record<string, string | null>> | undefined {
   const wanted = newNode(facts, {}).metadata.labels ?? {};
-  const wrong = ['kubernetes.io/arch', 'kubernetes.io/os', composeNames.nodeLabel, endedNames.nodeLabel].filter(
+  const wrong = ['kubernetes.io/arch', 'kubernetes.io/os', ...composeLabels].filter(
     (key) => metadata.labels?.[key] !== wanted[key],
   );
   return wrong.length === 0 ? undefined : Object.fromEntries(wrong.map((key) => [key, wanted[key] ?? null]));

@@ -1,5 +1,14 @@
 import { resolve } from 'node:path';
-import { type Container, composeNames, isComposePod, type Pod, parseComposeLimits, parseComposePod } from '@flotilla/api';
+import {
+  type Container,
+  composeFileNames,
+  composeNames,
+  isComposePod,
+  type Pod,
+  parseComposeFiles,
+  parseComposeLimits,
+  parseComposePod,
+} from '@flotilla/api';
 import type { ComposeSettings, EnvEntry, HiddenArguments } from '@flotilla/runtimes';
 import type { NodeFeatures } from './unsupported-fields.ts';
 
@@ -11,8 +20,11 @@ import type { NodeFeatures } from './unsupported-fields.ts';
 export function composeSettings(pod: Pod, container: Container, features: NodeFeatures): ComposeSettings | undefined {
   const compose = parseComposePod(pod.metadata.annotations);
   const limits = parseComposeLimits(pod.metadata.annotations);
-  if (compose === undefined && limits !== undefined)
-    throw new Error(`the annotation ${composeNames.limitsAnnotation} is invalid: it needs ${composeNames.podAnnotation} too`);
+  const files = parseComposeFiles(pod.metadata.annotations);
+  if (compose === undefined && (limits ?? files) !== undefined) {
+    const key = limits === undefined ? composeFileNames.podAnnotation : composeNames.limitsAnnotation;
+    throw new Error(`the annotation ${key} is invalid: it needs ${composeNames.podAnnotation} too`);
+  }
   if (compose === undefined) return undefined;
   if (!features.compose)
     throw new Error(

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { type Pod, resourceTypes, type Service } from '@flotilla/api';
+import { hasFileArchive, type Pod, resourceTypes, type Service } from '@flotilla/api';
 import type { Clock, Logger } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { PullRecords } from '@flotilla/images';
@@ -16,9 +16,12 @@ import { crashLoopBackoff } from '../limits.ts';
 import type { CountPodStart } from '../metrics/pod-starts.ts';
 import type { NodeHost } from '../node-host.ts';
 import type { EventSink } from '../pod-model/event-sink.ts';
+import { podUid } from '../pod-model/pod-state.ts';
 import type { CgroupSettings } from '../pod-model/resources.ts';
 import { RestartBackoff } from '../pod-model/restart-backoff.ts';
 import type { ClaimedVolumes } from '../volumes/claims.ts';
+import { FileClaims, type FileClaimsOptions } from '../volumes/compose/file-claims.ts';
+import { MountedFiles } from '../volumes/compose/mounted-files.ts';
 import type { Csi } from '../volumes/csi/open-csi.ts';
 import { HostPaths } from '../volumes/host-paths.ts';
 import type { VolumeOperations } from '../volumes/operation-metrics.ts';
@@ -52,6 +55,7 @@ export interface PodStarterParts {
   /** Aborts when the kubelet stops. */
   readonly signal: AbortSignal;
   untilStartable(pod: Pod): Promise<void>;
+  readonly terminate: FileClaimsOptions['terminate'];
   networkProblem(): string | undefined;
   readonly policyEnforcementProblem: PolicyGateDeps['enforcementProblem'] | undefined;
   services(): readonly Service[];
@@ -79,6 +83,7 @@ export function createPodStarter({
   countStart,
   signal,
   untilStartable,
+  terminate,
   networkProblem,
   policyEnforcementProblem,
   services,
@@ -88,12 +93,33 @@ export function createPodStarter({
   const source = new ApiConfigSource(client, apiWait, signal);
   const tokens = new TokenCache(client, clock, apiWait);
   const logs = host.openPodLogs(rootDir, settings.podLogsDir);
+  const mountedFiles = new MountedFiles({
+    rootDir,
+    config: source,
+    parts: loadedImages && {
+      fetch: (name) => loadedImages.fetchBlobs(name),
+      read: (digest) => loadedImages.blobs.read(digest),
+      requireRoom: (needed) => loadedImages.requireRoom(needed, rootDir),
+    },
+    claims: new FileClaims({
+      nodeName,
+      claims: client.resource(resourceTypes.persistentVolumeClaims),
+      events,
+      isTiedToNode: (pod) => claims.locals().some((volume) => volume.podUid === podUid(pod) && !hasFileArchive(pod, volume.name)),
+      terminate,
+    }),
+    clock,
+    log,
+    signal,
+  });
+  if (runtime.ownRoot) void mountedFiles.run();
   const volumes = host.openVolumes({
     podsDir: join(rootDir, 'pods'),
     logs,
     events,
     clock,
     claims,
+    mountedFiles,
     context: { hostIp, config: source, token: (pod, audience, seconds) => tokens.get(pod, audience, seconds) },
     watched: source.watched,
     operations: volumeOperations,

@@ -69,7 +69,7 @@ export async function isComplete(dir: string): Promise<boolean> {
   return written !== undefined && new Set(written).isSubsetOf(new Set(await readdir(dir)));
 }
 
-async function writeOne(root: PinnedPath, { path, data, mode, owner }: VolumeFile): Promise<void> {
+async function writeOne(root: PinnedPath, { path, data, mode, owner, group }: VolumeFile): Promise<void> {
   let dir = await root.descend('');
   for (const name of dirname(normalize(path)).split('/'))
     if (name !== '.') dir = await dir.use((parent) => parent.ensureDirectory(name, 0o755));
@@ -78,7 +78,7 @@ async function writeOne(root: PinnedPath, { path, data, mode, owner }: VolumeFil
     await file.writeFile(data);
     await file.chmod(mode); // Set the mode explicitly, so that the umask does not affect it.
     // Ignore a denied chown: a kubelet that cannot change owners does not run containers as other users either.
-    if (owner !== undefined) await file.chown(owner, process.getgid?.() ?? 0).catch(ignoreCodes('EPERM', 'EINVAL'));
+    if (owner !== undefined) await file.chown(owner, group ?? process.getgid?.() ?? 0).catch(ignoreCodes('EPERM', 'EINVAL'));
   } finally {
     await file.close();
   }

@@ -2,7 +2,10 @@ import { join } from 'node:path';
 import {
   backupAnnotations,
   claimNameOf,
+  hasFileArchive,
   hasReason,
+  isFileClaim,
+  isUnwrittenFileClaim,
   type LocalVolumeSource,
   type Node,
   type PersistentVolume,
@@ -11,7 +14,7 @@ import {
   type Volume,
 } from '@flotilla/api';
 import type { ResourceClient } from '@flotilla/client';
-import { controllerOf, isReachableFrom, localProvisioner, volumeAnnotations } from '@flotilla/controller-kit';
+import { controllerOf, isReachableFrom, localProvisioner, localVolumeName, volumeAnnotations } from '@flotilla/controller-kit';
 import { pathExists } from '@flotilla/system';
 import { podUid } from '../pod-model/pod-state.ts';
 import { type CachedRead, uncachedRead } from '../pod-model/recall.ts';
@@ -31,6 +34,8 @@ export interface SourcedVolume extends Volume {
   /** The PVC through which the pod uses the volume. */
   readonly pvcRef?: { readonly name: string; readonly namespace: string };
   readonly persistentVolumeName?: string;
+  /** Of a mounted file's claim that has no volume yet: the directory that the provisioner will give it on this node. */
+  readonly futureDirectory?: string;
   /** Whether the PVC was waiting for a restore when the pod first needed it. */
   readonly awaitedData?: boolean;
   /** The PersistentVolume, if its node affinity must be checked. */
@@ -46,6 +51,9 @@ export interface PersistentSource {
   readonly namespace: string;
   readonly claimName: string;
 }
+
+/** The kubelet has not seen its own Node yet. */
+export class UnknownNodeError extends VolumeError {}
 
 const gidAnnotation = 'pv.beta.kubernetes.io/gid';
 /** The predecessor of `spec.mountOptions`. It takes precedence, and applies only to NFS among the supported types. */
@@ -91,14 +99,17 @@ export class ClaimedVolumes {
   }
 
   async #resolve(pod: Pod, { ephemeral, name, persistentVolumeClaim }: Volume, claimName: string): Promise<SourcedVolume> {
-    const claim = await this.#claim(pod, claimName);
+    const claim = await this.#claim(pod, claimName, hasFileArchive(pod, name));
     if (ephemeral !== undefined && controllerOf(claim)?.uid !== pod.metadata.uid) {
       throw new VolumeError(
         `PVC ${pod.metadata.namespace}/${claimName} was not created for pod ${pod.metadata.namespace}/${pod.metadata.name} (pod is not owner)`,
       );
     }
     const pvcRef = { name: claimName, namespace: pod.metadata.namespace ?? '' };
-    const found = { ...(await this.#volume(claim)), name, pvcRef, ...(persistentVolumeClaim && { persistentVolumeClaim }) };
+    const source = claim.spec.volumeName
+      ? await this.#volume(claim)
+      : { futureDirectory: join(this.#resources.rootDir, 'volumes', localVolumeName(claim)) };
+    const found = { ...source, name, pvcRef, ...(persistentVolumeClaim && { persistentVolumeClaim }) };
     checkMode(pod, found);
     return claim.metadata.annotations?.[backupAnnotations.awaitsData] === undefined ? found : { ...found, awaitedData: true };
   }
@@ -127,7 +138,7 @@ export class ClaimedVolumes {
     if (restricted === undefined) return;
     const node = this.#resources.node?.();
     const what = `the node affinity of PV ${restricted.metadata.name}`;
-    if (node === undefined) throw new VolumeError(`cannot check ${what}: this node is not registered`);
+    if (node === undefined) throw new UnknownNodeError(`cannot check ${what}: this node is not registered`);
     if (!isReachableFrom(restricted, node))
       throw new VolumeError(`${what} does not match this node; run the pod on a matching node, or correct the node's labels`);
   }
@@ -150,11 +161,16 @@ export class ClaimedVolumes {
     this.#found.delete(podUid(pod));
   }
 
-  async #claim({ metadata: { namespace } }: Pod, name: string): Promise<PersistentVolumeClaim> {
+  /** @param mayFloat accepts the claim of a mounted file before it has a volume */
+  async #claim({ metadata: { namespace } }: Pod, name: string, mayFloat = false): Promise<PersistentVolumeClaim> {
     const claim = await orMissing(this.#resources.claims.get(name, { namespace }), `persistentvolumeclaim "${name}" not found`);
     if (claim.metadata.deletionTimestamp !== undefined && claim.status?.phase !== 'Bound') {
       throw new VolumeError(`can't start pod because PVC ${namespace}/${name} is being deleted`);
     }
+    // After a restore, a written claim gets its volume from the backup, and not from the node of its pod.
+    const hasNode = claim.metadata.annotations?.[volumeAnnotations.selectedNode] !== undefined;
+    const isPending = hasNode && isFileClaim(claim) && !claim.spec.volumeName;
+    if (mayFloat && (isUnwrittenFileClaim(claim) || isPending)) return claim;
     if (claim.status?.phase !== 'Bound' || (claim.spec.volumeName ?? '') === '')
       throw new VolumeError(`PVC ${namespace}/${name} is not bound`);
     return claim;

@@ -14,6 +14,9 @@ import { checkSubPath, subPathTarget } from './sub-path.ts';
 export interface PreparedVolume {
   readonly path: string;
   readonly source: SourcedVolume;
+  /** The part of the directory that stands for the volume. The pod gets nothing else of it. */
+  readonly subPath?: string;
+  readonly isReadOnly?: boolean;
   /**
    * Returns extra mounts to nest inside a mount of this volume without `subPath`, such as per-node
    * directories under a hostPath of `/`.
@@ -46,7 +49,7 @@ export async function containerMounts(
   // Prepare the mounts sequentially, because two subPaths may create the same directory.
   for (const [index, given] of (container.volumeMounts ?? []).entries()) {
     const volume = volumeOf(given.name);
-    const subPath = subPathOf(given, env);
+    const subPath = volume.subPath ?? subPathOf(given, env);
     if (volume.source.image !== undefined) {
       mounts.push(imageMount(given, subPath, volume.source.image.reference));
       continue;
@@ -83,7 +86,7 @@ function imageMount({ mountPath }: VolumeMount, subPath: string, reference: stri
 
 async function prepareBindMount(
   { mountPath, readOnly = false, recursiveReadOnly = 'Disabled', mountPropagation: mode }: VolumeMount,
-  { path, source }: PreparedVolume,
+  { path, source, isReadOnly: isProtected = false }: PreparedVolume,
   { subPath, target }: { readonly subPath: string; readonly target: string | undefined },
   features: NodeFeatures,
 ): Promise<Mount> {
@@ -92,7 +95,7 @@ async function prepareBindMount(
     hostPath:
       subPath === '' ? await volumeAccess.run(path, 'realpath', path) : await bindSubPath(path, subPath, target, propagation),
     containerPath: resolve('/', mountPath),
-    readOnly: readOnly || isReadOnly(source),
+    readOnly: readOnly || isProtected || isReadOnly(source),
     ...(recursiveReadOnly !== 'Disabled' && features.recursiveReadOnlyMounts && { recursiveReadOnly: true }),
     ...(features.seLinux && isRelabeled(source) && !(await hasMountLabel(source, path)) && { selinuxRelabel: true }),
     ...(propagation !== undefined && { propagation }),

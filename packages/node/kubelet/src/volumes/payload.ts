@@ -6,6 +6,7 @@ import type { ConfigSource } from '../pod-model/environment.ts';
 export interface VolumeFile {
   /** The UID of the file's owner. If undefined, the kubelet's user owns it. */
   readonly owner?: number | undefined;
+  readonly group?: number | undefined;
   readonly path: string;
   readonly data: Buffer;
   readonly mode: number;

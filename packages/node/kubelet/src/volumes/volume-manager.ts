@@ -11,7 +11,8 @@ import type { EventSink } from '../pod-model/event-sink.ts';
 import { containersOf, podUid } from '../pod-model/pod-state.ts';
 import type { NodeFeatures } from '../pod-model/unsupported-fields.ts';
 import { exposeToBackupAgents } from './agent-paths.ts';
-import type { ClaimedVolumes, SourcedVolume } from './claims.ts';
+import { type ClaimedVolumes, type SourcedVolume, UnknownNodeError } from './claims.ts';
+import type { MountedFiles } from './compose/mounted-files.ts';
 import { containerMounts, isReadOnly } from './container-mounts.ts';
 import type { CsiVolumes } from './csi/csi-volumes.ts';
 import { targetPathOf } from './csi/volume-data.ts';
@@ -35,6 +36,7 @@ export interface VolumeManagerOptions {
   readonly events: EventSink;
   readonly clock: Clock;
   readonly claims: Pick<ClaimedVolumes, 'sourceOf' | 'checkNodeAffinity' | 'checkRestored' | 'known' | 'forget'>;
+  readonly mountedFiles?: Pick<MountedFiles, 'prepare' | 'find' | 'reject' | 'refresh' | 'release'>;
   readonly csi: Pick<CsiVolumes, 'setUp' | 'tearDown'>;
   readonly context: Pick<PayloadContext, 'hostIp' | 'config' | 'token'>;
   /** The source of ConfigMaps and Secrets for `refresh`. Without it, they are read from `context` each time. */
@@ -108,7 +110,7 @@ export class VolumeManager {
       // Each pod mounts an NFS export for itself, and must not wait for the attempts of the others.
       const sharedKey = source.nfs === undefined ? source.persistentVolumeName : undefined;
       const key = sharedKey ?? `${podUid(pod)}/${source.hostPath === undefined ? source.name : ''}`;
-      return await this.#lock.run(key, async () => {
+      const ready = await this.#lock.run(key, async () => {
         const path = await this.#health.observe(pod, volume.name, async () => {
           const prepared = await this.#prepareMeasured(source, context);
           // A container whose mount hangs would occupy one of the node's few concurrent starts.
@@ -117,8 +119,10 @@ export class VolumeManager {
         });
         if (isFirstStart) await this.#options.claims.checkRestored(pod, source, path);
         await this.#expose(pod, source, path);
-        return { source, path };
+        return path;
       });
+      await this.#options.mountedFiles?.prepare(pod, source, ready, context.signal);
+      return { source, path: ready };
     } catch (error) {
       return { source, error };
     }
@@ -128,6 +132,7 @@ export class VolumeManager {
     try {
       this.#options.claims.checkNodeAffinity(volume);
     } catch (error) {
+      if (!(error instanceof UnknownNodeError)) this.#options.mountedFiles?.reject(pod, volume);
       throw new StepError('affinity', error);
     }
     if (volume.mountOptions?.length) this.#checkMountOptions(pod, volume);
@@ -149,6 +154,7 @@ export class VolumeManager {
   async refresh(pod: Pod): Promise<void> {
     const config = this.#options.watched ?? this.#options.context.config;
     const context = { ...this.#setUpContext(pod, true), config };
+    await this.#options.mountedFiles?.refresh(pod);
     for (const volume of usedVolumes(pod)) {
       try {
         const source = await this.#options.claims.sourceOf(pod, volume);
@@ -190,6 +196,8 @@ export class VolumeManager {
       if (path === undefined || volume === undefined)
         throw new VolumeError(`volume "${name}" of container "${container.name}" does not exist in pod ${pod.metadata.name}`);
       const source = this.#options.claims.known(pod, volume);
+      const mounted = this.#options.mountedFiles?.find(pod, name);
+      if (mounted !== undefined) return { ...mounted, source };
       const mountsBelow = async (mount: Mount) =>
         source.hostPath === undefined ? [] : this.#options.hostPaths.mountsBelow(source.hostPath.path, mount);
       return { path, source, mountsBelow };
@@ -226,6 +234,7 @@ export class VolumeManager {
     this.#health.forget(pod);
     // Unmount subPaths first, because their bind mounts keep the volumes busy.
     await this.#reportingFailure(pod, releaseSubPaths(podDir));
+    await this.#options.mountedFiles?.release(pod);
     for (const dir of volumePlugins.map((plugin) => pluginDir(podDir, plugin)).filter(pathExists)) {
       if (this.#options.canMount) await this.#reportingFailure(pod, unmountBelow(dir));
       await removeTree(dir);
@@ -313,6 +322,7 @@ export class VolumeManager {
 
   async #prepareOne(volume: SourcedVolume, context: SetUpContext): Promise<string> {
     if (volume.image !== undefined) return ''; // An image volume needs no host path, because the container runtime mounts it.
+    if (volume.futureDirectory !== undefined) return volume.futureDirectory;
     if (isCsi(volume)) return this.#options.csi.setUp(volume, this.podDir(context.pod), context);
     const plugin = volumePlugins.find((one) => one.handles(volume));
     if (plugin === undefined) {

@@ -93,6 +93,10 @@ export function createWorkers(context: KubeletContext, parts: WorkerParts): PodW
     networkProblem: () => parts.monitor.networkProblem,
     policyEnforcementProblem: context.policyEnforcementProblem,
     untilStartable: (pod) => parts.backupHolds.untilStartable(pod),
+    terminate: (pod, termination) =>
+      void context
+        .workers()
+        .terminate(pod, { ...termination, graceSeconds: Number(pod.spec.terminationGracePeriodSeconds ?? 30) }),
     services,
     nodeAllocatable: () => parts.agent.allocatable,
   });

@@ -1,5 +1,5 @@
 import type { Node, Persisted, PersistentVolume, PersistentVolumeClaim, StorageClass } from '@flotilla/api';
-import { claimReference, localProvisioner, volumeAnnotations } from '@flotilla/controller-kit';
+import { claimReference, localProvisioner, localVolumeName, volumeAnnotations } from '@flotilla/controller-kit';
 
 const hostname = 'kubernetes.io/hostname';
 const singleNodeAccessModes = ['ReadWriteOnce', 'ReadWriteOncePod'];
@@ -55,10 +55,6 @@ export function unsupportedSettings({ spec }: PersistentVolumeClaim, { parameter
   return problems;
 }
 
-export function volumeName({ metadata }: Persisted<PersistentVolumeClaim>): string {
-  return `pvc-${metadata.uid}`;
-}
-
 /**
  * Builds the PersistentVolume for a claim.
  * @param path the volume's directory on the node
@@ -75,7 +71,7 @@ export function planVolume(
     apiVersion: 'v1',
     kind: 'PersistentVolume',
     metadata: {
-      name: volumeName(claim),
+      name: localVolumeName(claim),
       annotations: { [volumeAnnotations.provisionedBy]: localProvisioner },
       ...(reclaimPolicy === 'Delete' && { finalizers: [dataFinalizer] }),
     },

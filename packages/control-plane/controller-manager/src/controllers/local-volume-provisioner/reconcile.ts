@@ -9,7 +9,14 @@ import {
 } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { type Informer, joinKey, type ObjectReader } from '@flotilla/client';
-import { done, type EventRecorder, localProvisioner, type ReconcileResult, volumeAnnotations } from '@flotilla/controller-kit';
+import {
+  done,
+  type EventRecorder,
+  localProvisioner,
+  localVolumeName,
+  type ReconcileResult,
+  volumeAnnotations,
+} from '@flotilla/controller-kit';
 import { unlessNotFound } from '../../shared/not-found.ts';
 import {
   dataFinalizer,
@@ -19,7 +26,6 @@ import {
   planVolume,
   provisioningProblem,
   unsupportedSettings,
-  volumeName,
 } from './plan.ts';
 
 /** Events expire, so the reason why a claim is unsupported is repeated at this interval. */
@@ -77,7 +83,7 @@ export async function provision(key: string, deps: ProvisionerDeps, signal: Abor
     return done;
   }
 
-  const name = volumeName(claim);
+  const name = localVolumeName(claim);
   if (volumes.get(name) !== undefined) return done;
 
   let path: string | undefined;

@@ -33,6 +33,21 @@ test('a pod waits for its ephemeral volume claim, and rejects a claim that it do
   assert.equal(filter(), '!PVC default/p-own was not created for pod default/p (pod is not owner)');
 });
 
+test("the claim of a mounted file leaves a service's pods free until one has written to it", () => {
+  const storage = storageOf();
+  const plain = user('p', 'file');
+  const annotations = { 'flotilla.local/compose-files': '{"archives":{"file":"file"}}' };
+  const service = { ...plain, metadata: { ...plain.metadata, annotations } };
+  const fitting = (pod: typeof plain, more: object = {}) => {
+    storage.setClaim('file', wants('east'), { 'flotilla.local/mounted-file': './a', ...more });
+    const results = Object.entries(runFilter(volumeBinding(storage, 1_000), pod, nodes));
+    return results.flatMap(([name, result]) => (result === 'ok' ? name : [])).join();
+  };
+  assert.deepEqual([fitting(service), fitting(plain)], ['a,b', 'b']);
+  assert.equal(fitting(service, { 'volume.kubernetes.io/selected-node': 'a' }), 'a');
+  assert.equal(fitting(service, { 'flotilla.local/written-versions': 'v1' }), 'b');
+});
+
 test('a pod fits only on nodes where its volumes are reachable or can be provisioned', () => {
   const storage = storageOf();
   const filter = (...claims: string[]) => runFilter(volumeBinding(storage, 1_000), user('p', ...claims), nodes);

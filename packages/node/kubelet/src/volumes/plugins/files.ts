@@ -1,6 +1,6 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { isComposePod, type Volume } from '@flotilla/api';
+import { composeFileNames, composeFilesOf, isComposePod, type Volume } from '@flotilla/api';
 import { removeTree } from '@flotilla/runtimes';
 import { isComplete, isWritten, writeAtomically } from '../atomic-writer.ts';
 import { fingerprintOf } from '../fingerprint.ts';
@@ -55,10 +55,19 @@ export const configMap = filesPlugin('configmap', ({ configMap: source }) => {
   return (context) => configMapFiles(context, { name, items, optional, mode });
 });
 
-export const secret = filesPlugin('secret', ({ secret: source }) => {
+export const secret = filesPlugin('secret', ({ name: volume, secret: source }) => {
   if (source === undefined) return undefined;
   const { secretName: name = '', items, optional = false, defaultMode: mode = modeDefault } = source;
-  return (context) => secretFiles(context, { name, items, optional, mode });
+  return async (context) => {
+    const files = await secretFiles(context, { name, items, optional, mode });
+    const owners = new Map(
+      Object.entries((volume === composeFileNames.secretVolume && composeFilesOf(context.pod).owners) || {}),
+    );
+    return files.map((file) => {
+      const [owner, group] = owners.get(file.path) ?? [];
+      return owner === undefined ? file : { ...file, owner, group };
+    });
+  };
 });
 
 export const downwardApi = filesPlugin('downward-api', ({ downwardAPI: source }) => {

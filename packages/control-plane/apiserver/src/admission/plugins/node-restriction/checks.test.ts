@@ -223,6 +223,26 @@ test("a kubelet may report a claim's expansion, but not its phase", async () => 
   await assert.rejects(report({ phase: 'Lost' }), /not allowed to update fields/);
 });
 
+test('a kubelet may report a write to a mounted file, and give that claim its own node once', async () => {
+  const [file, written, selected] = [
+    'flotilla.local/mounted-file',
+    'flotilla.local/written-versions',
+    'volume.kubernetes.io/selected-node',
+  ];
+  const report = (stored: object, added: object) => {
+    const [old, object] = [stored, { ...stored, ...added }].map((annotations) => ({ metadata: { name: 'data', annotations } }));
+    return write({ definition: kinds.persistentVolumeClaims, subresource: 'status', old, object });
+  };
+  await report({ [file]: './a' }, { [written]: 'v1', [selected]: 'n1' });
+  await report({ [file]: './a', [written]: 'v1', [selected]: 'n1' }, { [written]: 'v1,v2' });
+
+  const refused = /not allowed to update fields/;
+  await assert.rejects(report({ [file]: './a' }, { [selected]: 'n2' }), refused);
+  await assert.rejects(report({ [file]: './a', [selected]: 'n2' }, { [selected]: 'n1' }), refused);
+  await assert.rejects(report({ [file]: './a' }, { other: 'x' }), refused);
+  await assert.rejects(report({}, { [file]: './a', [selected]: 'n1' }), refused);
+});
+
 test('a kubelet may write only the Lease with its name in kube-node-lease', async () => {
   const lease = (namespace: string, name: string) =>
     write({ definition: kinds.leases, namespace, object: { metadata: { name } } });

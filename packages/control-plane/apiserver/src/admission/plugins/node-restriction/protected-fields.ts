@@ -1,4 +1,13 @@
-import { type Draft, equalJson, mayKubeletSetLabel, type Node, type PersistentVolumeClaim, type Pod } from '@flotilla/api';
+import {
+  composeFileNames,
+  type Draft,
+  equalJson,
+  isFileClaim,
+  mayKubeletSetLabel,
+  type Node,
+  type PersistentVolumeClaim,
+  type Pod,
+} from '@flotilla/api';
 import type { AdmissionRequest } from '../../admission.ts';
 import type { KubeletWrite } from './kubelet-write.ts';
 
@@ -9,6 +18,8 @@ interface ProtectedField<T = unknown> {
   /** Completes the sentence `node "NAME" …`. */
   readonly refusal: string;
 }
+
+const selectedNode = 'volume.kubernetes.io/selected-node';
 
 /** A node may read the ConfigMap in its `configSource`, so it must not choose one. */
 const configSource = { read: (node: Draft<Node>) => node.spec?.configSource, mayBeCleared: true };
@@ -44,8 +55,9 @@ const protectedFields: Partial<Record<KubeletWrite['type'], readonly ProtectedFi
 /** Describes the first change that a kubelet may not make even to its own node's objects. */
 export function protectedFieldProblem({ type }: KubeletWrite, request: AdmissionRequest, node: string): string | undefined {
   const kubelet = `node ${JSON.stringify(node)}`;
+  const object = type === 'claim-status' ? withoutFileReport(request, node) : request.object;
   for (const { read, mayBeCleared, refusal } of protectedFields[type] ?? []) {
-    const wanted = read(request.object ?? {});
+    const wanted = read(object ?? {});
     if (wanted === undefined && mayBeCleared) continue;
     if (!equalJson(wanted, read(request.old ?? {}))) return `${kubelet} ${refusal}`;
   }
@@ -55,6 +67,19 @@ export function protectedFieldProblem({ type }: KubeletWrite, request: Admission
   if (labels.length === 0) return undefined;
   const refusal = type === 'node-update' ? 'is not allowed to modify' : `${kubelet} is not allowed to set the following`;
   return `${refusal} labels: ${labels.join(', ')}`;
+}
+
+/** A kubelet reports that a mounted file was written, and may thereby give the file's claim its own node, if it has none. */
+function withoutFileReport({ object, old }: AdmissionRequest, node: string): AdmissionRequest['object'] {
+  if (object === undefined || old === undefined || !isFileClaim(old)) return object;
+
+  const stored = old.metadata.annotations ?? {};
+  const annotations = { ...object.metadata?.annotations };
+  const { writtenAnnotation } = composeFileNames;
+  if (stored[writtenAnnotation] === undefined) delete annotations[writtenAnnotation];
+  else annotations[writtenAnnotation] = stored[writtenAnnotation];
+  if (stored[selectedNode] === undefined && annotations[selectedNode] === node) delete annotations[selectedNode];
+  return { ...object, metadata: { ...object.metadata, annotations } };
 }
 
 /** Administrators use these labels of a Node to decide which pods it gets. */
