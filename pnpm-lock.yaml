@@ -1461,6 +1461,9 @@ importers:
       '@flotilla/deploy':
         specifier: workspace:*
         version: link:../deploy
+      '@flotilla/images':
+        specifier: workspace:*
+        version: link:../../node/images
       '@flotilla/process':
         specifier: workspace:*
         version: link:../../lib/process

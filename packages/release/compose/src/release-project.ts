@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { type KubernetesObject, type ResourceNames, resourceTypes } from '@flotilla/api';
 import { ConfigError, shellWords } from '@flotilla/base';
 import { type ReleaseOptions, releaseWithLock, withSession } from '@flotilla/deploy';
@@ -5,9 +6,10 @@ import { type Answer, clusterImages, imagePlanner, imageReferences } from '@flot
 import { failureDetail, ProgramError } from '@flotilla/system';
 import { type ClusterFacts, readClusterFacts } from './project/cluster-facts.ts';
 import { copyData } from './project/copy-data.ts';
-import { hasChangedSince, readHostPath } from './project/host-paths.ts';
+import { readHostPath } from './project/host-paths.ts';
 import { joinNetworks, planJoining } from './project/join-networks.ts';
 import { findLocalVolumes } from './project/local-volumes.ts';
+import { packArchives } from './project/mounted-archives.ts';
 import { objectsText } from './project/print-objects.ts';
 import { refuseProblems } from './project/problems.ts';
 import { describeImages, obtainImages } from './project/project-images.ts';
@@ -18,6 +20,7 @@ import type { Facts, HostPath } from './translate/facts.ts';
 import { imageNameOf, type Project } from './translate/model.ts';
 import { toLabel } from './translate/names.ts';
 import { runningServices } from './translate/running.ts';
+import { storedFiles } from './translate/sent-files.ts';
 import { translate } from './translate/translate.ts';
 
 export interface ProjectOptions extends Omit<ReleaseOptions, 'manifests' | 'planImages'> {
@@ -35,12 +38,20 @@ export interface ProjectOptions extends Omit<ReleaseOptions, 'manifests' | 'plan
  */
 export async function releaseProject(loaded: LoadedProject, options: ProjectOptions): Promise<boolean> {
   const { project, files } = loaded;
+  // Files are listed later than this, so no edit after it can count as sent.
+  const listedMs = options.client.clock.wallMs();
   const { notes, ...local } = await localFacts(loaded, options);
   const early = await withClusterFacts(project, local, options);
 
   // A build takes minutes, so whatever is wrong without the images comes first.
-  const certain = translate(project, early.facts).problems.filter(({ kind }) => kind !== 'image');
-  if (!options.isDryRun) refuseProblems(certain, files);
+  const draft = translate(project, early.facts);
+  if (!options.isDryRun)
+    refuseProblems(
+      draft.problems.filter(({ kind }) => kind !== 'image'),
+      files,
+    );
+  if (draft.needsFileNodes && !early.mayMountFiles && !options.isDryRun)
+    throw new ConfigError('no node can provide mounted files, which needs Flotilla 0.11 or newer; upgrade the cluster');
   const images = await obtainImages(loaded, early.request);
 
   return withSession(options, [local.namespace], async (session) => {
@@ -52,28 +63,47 @@ export async function releaseProject(loaded: LoadedProject, options: ProjectOpti
     const translation = translate(project, { ...current.facts, architecture, images: prepared.images });
     refuseProblems(translation.problems, files);
 
-    const allNotes = [...translation.notes, ...notes, ...current.notes, ...prepared.notes];
+    const stored = storedFiles({ facts: current.facts, running: runningServices(current.facts) });
+    const { client } = options;
+    using archives = await packArchives(translation, {
+      client,
+      signal: session.signal,
+      stored,
+      catalog: current.request.catalog,
+    });
+    const { objects } = archives;
+
+    const allNotes = [...translation.notes, ...archives.notes, ...notes, ...current.notes, ...prepared.notes];
     if (options.printsObjects) {
       for (const note of [...allNotes, ...translation.unsent.map((text) => `Not sent: ${text}`)]) options.printError(note);
-      options.print(objectsText(translation.objects));
+      options.print(objectsText(objects));
       return true;
     }
 
     const { application, namespace } = local;
-    return releaseWithLock(session, {
+    return await releaseWithLock(session, {
       ...options,
       app: application,
       namespace,
       createsNamespaces: options.createsNamespaces || options.namespace === undefined,
-      manifests: translation.objects.map((object) => ({ object, source: files[0]?.path ?? '' })),
+      manifests: objects.map((object) => ({ object, source: files[0]?.path ?? '' })),
       notes: allNotes,
       unsent: translation.unsent,
-      planImages: imagePlanner(imageAnswers(project, translation.objects, prepared.builds, options.answers)),
+      planImages: imagePlanner(imageAnswers(project, objects, prepared.builds, options.answers)),
       async prepare(signal) {
-        await joinNetworks(current.joining, { client: options.client, signal }, options.print);
-        await copyData({ ...options, ...translation, signal, project: project.name, namespace, localImages: prepared.local });
+        await archives.upload(signal);
+        await joinNetworks(current.joining, { client, signal }, options.print);
+        await copyData({
+          ...options,
+          ...translation,
+          signal,
+          listedMs,
+          project: project.name,
+          namespace,
+          localImages: prepared.local,
+        });
         const policies: ResourceNames = resourceTypes.networkPolicies;
-        for (const policy of translation.keptPolicies) await options.client.resource(policies).update(policy, { signal });
+        for (const policy of translation.keptPolicies) await client.resource(policies).update(policy, { signal });
       },
     });
   });
@@ -124,7 +154,6 @@ async function localFacts(
   });
 
   const paths = new Map<string, HostPath>();
-  const changes = new Map<string, boolean>();
   return {
     application,
     namespace,
@@ -136,7 +165,8 @@ async function localFacts(
     variables,
     uses,
     readHostPath: (path) => paths.getOrInsertComputed(path, readHostPath),
-    hasChangedSince: (path, timeMs) => changes.getOrInsertComputed(path, () => hasChangedSince(path, timeMs)),
+    userId: process.platform === 'linux' ? process.getuid?.() : undefined,
+    newVersion: () => randomBytes(8).toString('hex'),
     localVolumes: volumes ?? new Map(),
     images: {},
     notes,
@@ -144,7 +174,7 @@ async function localFacts(
 }
 
 async function withClusterFacts(project: Project, local: LocalFacts, { client, signal, isDryRun, answers }: ProjectOptions) {
-  const [{ mayRunServices, hidden, ...cluster }, catalog] = await Promise.all([
+  const [{ mayRunServices, mayMountFiles, hidden, ...cluster }, catalog] = await Promise.all([
     readClusterFacts(client, local.namespace, local.application, signal),
     clusterImages(client, signal).catalog(),
   ]);
@@ -161,5 +191,5 @@ async function withClusterFacts(project: Project, local: LocalFacts, { client, s
   notes.push(...joining.notes);
   const facts: Facts = { ...local, ...cluster, architecture, peers: joining.peers };
   const running = runningServices(facts).flatMap(({ image }) => image ?? []);
-  return { facts, notes, joining, request: { isDryRun, architecture, running, catalog, answers, signal } };
+  return { facts, notes, joining, mayMountFiles, request: { isDryRun, architecture, running, catalog, answers, signal } };
 }

@@ -232,4 +232,26 @@ describe('what a release guards', { concurrency: true }, () => {
     assert.deepEqual(await app.secretData(), { conf: 'first', token: 'second', key: 'second' });
     assert.notDeepEqual(await app.pods('web'), pods);
   });
+
+  test('a rollback stops at a mounted file that its service has changed, and a removal keeps only such a claim', async () => {
+    const app = await newNamespace();
+    const ofFile = (name: string) => renamed([withAnnotation(claim(), 'flotilla.local/mounted-file', './a')], 'data', name);
+    const files = (version: string) => [
+      ...['written', 'unwritten'].flatMap(ofFile),
+      manifest('v1', 'Secret', 'app', { stringData: { 'mount-a': JSON.stringify({ id: version, writable: { version } }) } }),
+      web(),
+    ];
+    for (const version of ['v1', 'v2']) await ok(app.deploy(files(version), shop));
+    assert.doesNotMatch(await app.rollBack('1'), /a service has changed/);
+
+    const annotations = { 'flotilla.local/written-versions': 'v2' };
+    await app.request('PATCH', 'persistentvolumeclaims/written', { metadata: { annotations } });
+    assert.match(await app.rollBack('1'), /^threw.*a service has changed mount-a, which would go back/s);
+    await ok(app.rollBack('1', { secrets: 'restore' }));
+
+    assert.match(
+      await ok(app.remove('shop')),
+      /remove +persistentvolumeclaim\/unwritten\n +keep +persistentvolumeclaim\/written/,
+    );
+  });
 });

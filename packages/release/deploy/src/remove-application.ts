@@ -17,7 +17,7 @@ import {
   userName,
   withoutRepeats,
 } from '@flotilla/records';
-import { keptNames, type Leftovers, type Protected, sortLeftovers } from './plan/leftovers.ts';
+import { isUnwrittenFile, keptNames, type Leftovers, type Protected, sortLeftovers } from './plan/leftovers.ts';
 import { printPlan, type Row } from './plan/render.ts';
 import { readMembers } from './record/members.ts';
 import { readUnfinishedCopies } from './record/unfinished-copies.ts';
@@ -48,7 +48,7 @@ export async function removeApplication(options: RemovalOptions): Promise<boolea
     const leftovers = await outlasting(session, () => planRemoval(session, history, options.withData === true));
     const rows = [
       ...leftovers.removable.map(
-        (object): Row => ({ verb: 'remove', object, details: holdsData(object) ? 'with its data' : '' }),
+        (object): Row => ({ verb: 'remove', object, details: erasesData(object) ? 'with its data' : '' }),
       ),
       ...leftovers.protected.map((object): Row => ({ verb: 'keep', object, details: `because ${object.reason}` })),
     ];
@@ -56,7 +56,7 @@ export async function removeApplication(options: RemovalOptions): Promise<boolea
     printPlan(session, { steps: [], warnings: [], unchecked: [] }, { title, rows, warnings: history.warnings });
     if (options.isDryRun) return undefined;
 
-    const claims = leftovers.removable.filter(holdsData);
+    const claims = leftovers.removable.filter(erasesData);
     if (claims.length > 0 && (await options.ask?.(`This erases the data of ${namesOf(session, claims)}. Continue?`)) === false)
       throw new ConfigError('nothing was removed');
 
@@ -96,13 +96,20 @@ export async function removeApplication(options: RemovalOptions): Promise<boolea
   return true;
 }
 
+const erasesData = (object: Live): boolean => holdsData(object) && !isUnwrittenFile(object);
 const isNamespace = (object: Live): boolean => kindOf(object) === 'Namespace';
 
 async function planRemoval(session: Session, history: History, withData: boolean): Promise<Leftovers> {
   const { objects, kept } = await readMembers(session, history);
   const copies = await readUnfinishedCopies(session, history.application);
   const links = await readLinks(session, history.application);
-  const sorted = await sortLeftovers(session, withoutRepeats([...objects, ...kept, ...copies, ...links]), [], withData);
+  const all = withoutRepeats([...objects, ...kept, ...copies, ...links]);
+  const sorted = await sortLeftovers(
+    session,
+    all.filter((object) => !isUnwrittenFile(object)),
+    [],
+    withData,
+  );
 
   const shared: Protected[] = [];
   for (const object of sorted.removable) {
@@ -110,7 +117,7 @@ async function planRemoval(session: Session, history: History, withData: boolean
     if (reason !== undefined) shared.push({ ...object, reason, isNeededByClaim: false });
   }
   return {
-    removable: sorted.removable.filter((object) => findSame(shared, object) === undefined),
+    removable: [...sorted.removable.filter((object) => findSame(shared, object) === undefined), ...all.filter(isUnwrittenFile)],
     protected: [...sorted.protected, ...shared],
   };
 }

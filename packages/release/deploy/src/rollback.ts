@@ -8,6 +8,7 @@ import {
   findApplication,
   findSame,
   History,
+  holdsData,
   identityOf,
   isCustom,
   isOrdinary,
@@ -30,7 +31,7 @@ import {
   type Session,
   withoutRepeats,
 } from '@flotilla/records';
-import { changedKeys, mountedFiles, withCurrentKeys } from './plan/changed-secrets.ts';
+import { changedKeys, mountedFiles, withCurrentKeys, writtenFileKeys } from './plan/changed-secrets.ts';
 import { type Destination, pendingEntries, releaseDestination, workloadDestination } from './plan/destination.ts';
 import { recordWhatIsFound } from './plan/found-state.ts';
 import { sortLeftovers } from './plan/leftovers.ts';
@@ -91,6 +92,7 @@ export async function rollBack(options: RollbackOptions, what?: string): Promise
     });
     const change = await planChange(readingOnce(session), situation, options);
     if (options.isDryRun) return true;
+    if (options.secrets !== 'restore') refuseWrittenFiles(change.steps, situation);
     if (options.secrets === undefined) refuseChangedKeys(session, change.steps, situation);
 
     // The way back from the return of a failed release would be that release.
@@ -237,10 +239,28 @@ function fileNotes(session: Session, steps: readonly Step[], situation: Situatio
   return steps.flatMap((step) => {
     const files = filesIn(situation, step);
     const earlier = contentOf(findSame(situation.destination.entries, step));
-    const paths = step.live === undefined ? [] : changedKeys(step.live, earlier).flatMap((key) => files.get(key) ?? []);
+    const paths =
+      step.live === undefined ? [] : [...new Set(changedKeys(step.live, earlier).flatMap((key) => files.get(key) ?? []))];
     const verb = secrets === 'keep-all' ? 'Files that stay as they are' : 'Files that go back';
     return paths.length === 0 ? [] : `${verb}: ${paths.join(', ')}, in ${nameIn(session.home, step)}`;
   });
+}
+
+/**
+ * The return of a failed release needs no consent. Either way, the service's version stays in the file's claim.
+ * @throws ConfigError if a mounted file would go back that its service has changed since
+ */
+function refuseWrittenFiles(steps: readonly Step[], situation: Situation): void {
+  if (situation.destination.failed !== undefined) return;
+  const claims = situation.members.objects.filter(holdsData).map(({ live }) => live);
+  const paths = steps
+    .filter((step) => kindOf(step) === 'Secret')
+    .flatMap((step) => writtenFileKeys(step.live, step.result, claims).map((key) => filesIn(situation, step).get(key) ?? key));
+  if (paths.length === 0) return;
+  throw new ConfigError(
+    `nothing was changed, because a service has changed ${[...new Set(paths)].join(', ')}, which would go back. ` +
+      'Pass --secrets=keep-all to keep the current files, variables and secrets, or --secrets=restore for everything as it was',
+  );
 }
 
 /**
@@ -257,7 +277,9 @@ function refuseChangedKeys(session: Session, steps: readonly Step[], situation: 
     const keys = changedKeys(step.live, step.result).filter((key) => !isOfFailed(key));
     const files = filesIn(situation, step);
     hasFiles ||= keys.some((key) => files.has(key));
-    return keys.length === 0 ? [] : `${nameIn(session.home, step)}: ${keys.map((key) => files.get(key) ?? key).join(', ')}`;
+    return keys.length === 0
+      ? []
+      : `${nameIn(session.home, step)}: ${[...new Set(keys.map((key) => files.get(key) ?? key))].join(', ')}`;
   });
   if (lines.length === 0) return;
 

@@ -11,3 +11,4 @@ export { imageReferences, type Pin, pinImages, runningImagesOf, workloadSpecOf }
 export { findEngineImage } from './load/engine-image.ts';
 export { planUploads, type UploadPlan } from './load/node-uploads.ts';
 export { type ArchiveSource, createArchiveDirectory, sendArchive } from './load/send-archive.ts';
+export { type Artifact, findBlobs, sendArtifact } from './load/send-artifact.ts';

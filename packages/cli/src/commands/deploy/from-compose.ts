@@ -13,7 +13,8 @@ export interface ComposeFlags extends ChoiceFlags {
 const lists = {
   '--site <service[:port]=host>': 'publish a service as a site; nothing after = withdraws it',
   '--publish <service:port>': "open a container's port on the nodes; nothing after : closes them",
-  '--mount <name=choice>': 'start a volume or directory empty or as a copy, use claim:NAME, send it as files, or mount none',
+  '--mount <name=choice>':
+    "start a volume or directory empty or as a copy, use claim:NAME, release it as read-only files, send your edits, keep the service's file, or mount none",
   '--join <network=namespace>': "share a network with that namespace's projects; nothing after = leaves it",
   '--allow-ambiguous <names>': 'accept that several other projects have these names',
   '--allow-unset <names>': 'accept that these variables are not set, or have lost their values',

@@ -1,14 +1,17 @@
 import {
   acmeNames,
+  composeFileNames,
   composeNames,
   hasReason,
   ignoreNotFound,
+  isFileClaim,
   isLocalDirectory,
   type KubernetesObject,
   type Node,
   type ResourceNames,
   readJson,
   resourceTypes,
+  writtenVersionsOf,
 } from '@flotilla/api';
 import { ConfigError, inBatches } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
@@ -16,13 +19,15 @@ import { belongsTo, ignoreForbidden } from '@flotilla/records';
 import { architectureOf, clusterImages, unlessHidden } from '@flotilla/release-images';
 import type { Facts as ComposeFacts, Memory as ComposeMemory } from '../translate/facts.ts';
 import { memoryKey, memoryName } from '../translate/translate.ts';
-import { isUnfinishedCopy } from './copy-data.ts';
+import { isUnfinishedCopy, sentAtAnnotation } from './copy-data.ts';
 
 export interface ClusterFacts extends Pick<ComposeFacts, 'memory' | 'live' | 'claims' | 'issuesCertificates' | 'architecture'> {
   /** The kinds that the user may not list, and that `live` therefore lacks. */
   readonly hidden: readonly string[];
   /** False only if the nodes could be listed, and none has what a Compose service needs. */
   readonly mayRunServices: boolean;
+  /** The same for a service with mounted files. */
+  readonly mayMountFiles: boolean;
 }
 
 /** @throws ConfigError if the user may not use the namespace */
@@ -73,8 +78,12 @@ export async function readClusterFacts(
     const isOwn = belongsTo(claim, { name: application, namespace });
     const size = String(spec.resources?.requests?.['storage'] ?? 0);
     // The timestamp is rounded down to a second.
-    const createdMs = Date.parse(metadata.creationTimestamp) + 1_000;
-    return [metadata.name, { isOwn, size, createdMs, node: await nodeOfVolume(client, spec.volumeName, signal) }] as const;
+    const filledMs = Date.parse(metadata.annotations?.[sentAtAnnotation] ?? '') || Date.parse(metadata.creationTimestamp) + 1_000;
+    const ofFile = isFileClaim(claim) && { written: writtenVersionsOf(claim) };
+    return [
+      metadata.name,
+      { isOwn, size, filledMs, ...ofFile, node: await nodeOfVolume(client, spec.volumeName, signal) },
+    ] as const;
   });
   return {
     memory,
@@ -84,6 +93,7 @@ export async function readClusterFacts(
     issuesCertificates,
     architecture: chooseArchitecture(able ?? [], memory.architecture),
     mayRunServices: able?.length !== 0,
+    mayMountFiles: able?.some(({ metadata }) => metadata.labels?.[composeFileNames.nodeLabel] === 'true') ?? true,
   };
 }
 

@@ -1,21 +1,36 @@
-/** Creates the claims that start with the data of this machine, for `--mount NAME=copy`. */
+/** Creates the claims that start with data or directories of this machine, and sends the owner's edits into those that exist. */
 
 import { PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { hasReason, ignoreNotFound, type KubernetesObject, type PodSpec, type ResourceNames, resourceTypes } from '@flotilla/api';
-import { ConfigError, defined, errorMessage, NotYet, ProgressDeadline, waitFor } from '@flotilla/base';
+import {
+  composeFileNames,
+  ignoreNotFound,
+  isUnwrittenFileClaim,
+  type KubernetesObject,
+  type PodSpec,
+  type ResourceNames,
+  resourceTypes,
+} from '@flotilla/api';
+import { ConfigError, defined, errorMessage, mebibytesText, NotYet, ProgressDeadline, waitFor } from '@flotilla/base';
 import { execInPod } from '@flotilla/client';
 import { type SessionOptions, unfinishedCopyAnnotation } from '@flotilla/deploy';
+import { tarEnd } from '@flotilla/images';
 import { withProgress } from '@flotilla/process';
 import { type Application, ignoreForbidden } from '@flotilla/records';
 import { workloadSpecOf } from '@flotilla/release-images';
+import type { DataCopy } from '../translate/data-directory.ts';
+import { isFirstCopyOfData } from '../translate/data-directory.ts';
 import { toLabel } from '../translate/names.ts';
-import type { DataCopy } from '../translate/storage.ts';
+import { createNamespace } from './create-namespace.ts';
 import { archiveRoot, readData, refuseRunningSources, removeReaders } from './local-volumes.ts';
-import { checkTally, type Tally, tallyArchive, tallyText, unpackScript } from './tally-archive.ts';
+import { checkTally, overwriteScript, type Tally, tallyArchive, tallyListing, tallyText, unpackScript } from './tally-archive.ts';
+import { tarOf } from './tar-of.ts';
 
-/** A service's own image may lack `tar`. */
-const copyImage = 'busybox:1.37';
+/** On a claim: the time of the local edits up to which it has been sent them. */
+export const sentAtAnnotation = 'flotilla.local/sent-at';
+
+/** A service's own image may lack `tar`. Every node builds this one from its own programs. */
+const copyImage = 'flotilla/hello';
 const podName = 'flotilla-copy';
 /** Ends the pod of a command that was killed. */
 const podSecondsMax = 24 * 3_600;
@@ -28,6 +43,8 @@ interface Copying extends Pick<SessionOptions, 'client' | 'signal' | 'timeoutMs'
   readonly objects: readonly KubernetesObject[];
   readonly copies: readonly DataCopy[];
   readonly localImages: readonly string[];
+  /** A time before the files of this machine were listed. */
+  readonly listedMs: number;
 }
 
 /** Such a claim counts as missing, so no service starts on half of its data. */
@@ -46,25 +63,30 @@ export async function copyData(copying: Copying): Promise<void> {
   const pods = client.resource(resourceTypes.pods);
   // The pod exists for as long as Docker's container does.
   const leftPod = await pods.get(podName, { namespace, signal }).catch(ignoreNotFound).catch(ignoreForbidden);
-  if (leftPod !== undefined || copies.length > 0) await removeReaders(applicationOf(copying));
+  if (leftPod !== undefined || copies.some(({ selection }) => selection === undefined))
+    await removeReaders(applicationOf(copying));
   if (leftPod !== undefined) await remove(copying, resourceTypes.pods, podName);
 
   const claims = objects.filter(({ kind }) => kind === claimType.kind);
-  if (claims.length === 0) return;
+  if (claims.length + copies.length === 0) return;
 
-  const { items } = await client.resource(claimType).list({ namespace, signal });
+  const { items } = await client.resource(resourceTypes.persistentVolumeClaims).list({ namespace, signal });
+  // A mounted file must not get its node from the pod that copies.
+  const unwritten = items.filter(isUnwrittenFileClaim).map(({ metadata }) => metadata.name);
   const existing = new Set(items.filter((claim) => !isUnfinishedCopy(claim)).map(({ metadata }) => metadata.name));
   const isWanted = ({ metadata }: KubernetesObject) => claims.some((claim) => claim.metadata.name === metadata.name);
   for (const { metadata } of items.filter(isUnfinishedCopy).filter(isWanted)) await remove(copying, claimType, metadata.name);
-  await refuseRunningSources(copying.project, copies, signal);
-  if (copies.length > 0) await createNamespace(copying);
+  await refuseRunningSources(copying.project, copies.filter(isFirstCopyOfData), signal);
+  if (copies.length > 0) await createNamespace(copying, namespace);
 
+  const pending = new Set(copies.filter(({ claim, into }) => into !== undefined || !existing.has(claim)));
   for (const spec of objects.flatMap((object) => workloadSpecOf(object) ?? [])) {
     const own = (spec.volumes ?? []).flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []);
-    const due = copies.filter(({ claim }) => own.includes(claim) && !existing.has(claim));
+    const due = [...pending].filter(({ claim }) => own.includes(claim));
     if (due.length === 0) continue;
+    for (const copy of due) pending.delete(copy);
 
-    for (const { claim: name } of due) {
+    for (const { claim: name } of due.filter(({ into }) => into === undefined)) {
       const claim = defined(
         claims.find(({ metadata }) => metadata.name === name),
         `claim ${name}`,
@@ -73,23 +95,9 @@ export async function copyData(copying: Copying): Promise<void> {
       await client.resource<KubernetesObject>(claimType).create({ ...claim, metadata }, { signal });
       existing.add(name);
     }
-    await copyInOnePod(
-      copying,
-      spec,
-      own.filter((name) => existing.has(name)),
-      due,
-    );
+    const mounted = [...new Set(own)].filter((name) => existing.has(name) && !unwritten.includes(name));
+    await copyInOnePod(copying, spec, mounted, due);
   }
-}
-
-async function createNamespace({ client, signal, namespace: name }: Copying): Promise<void> {
-  // The plan has made sure that it exists, or may be created.
-  await client
-    .resource(resourceTypes.namespaces)
-    .create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name }, spec: {} }, { signal })
-    .catch((error: unknown) => {
-      if (!hasReason(error, 'AlreadyExists', 'Forbidden')) throw error;
-    });
 }
 
 /** @param mounted all claims of the service that exist, so that the new ones get their node */
@@ -99,26 +107,28 @@ async function copyInOnePod(
   mounted: readonly string[],
   due: readonly DataCopy[],
 ): Promise<void> {
-  const { client, signal, namespace, localImages, print } = copying;
+  const { client, signal, namespace } = copying;
   const spec: PodSpec = {
     restartPolicy: 'Never',
     activeDeadlineSeconds: podSecondsMax,
     terminationGracePeriodSeconds: 0,
     automountServiceAccountToken: false,
-    nodeSelector: service.nodeSelector ?? {},
+    nodeSelector: { ...service.nodeSelector, [composeFileNames.nodeLabel]: 'true' },
     volumes: mounted.map((claimName) => ({ name: claimName, persistentVolumeClaim: { claimName } })),
     containers: [
       {
         name: 'tar',
         image: copyImage,
+        imagePullPolicy: 'IfNotPresent',
         command: ['sleep', String(podSecondsMax)],
-        volumeMounts: due.map(({ claim }) => ({ name: claim, mountPath: `/claims/${claim}/${archiveRoot}` })),
+        volumeMounts: due.map((copy) => ({
+          name: copy.claim,
+          mountPath: `${directoryOf(copying, copy)}/${archiveRoot}`,
+          ...(copy.into && { subPath: copy.into }),
+        })),
       },
     ],
   };
-  const image = localImages[0];
-  if (image === undefined)
-    throw new ConfigError("Docker needs one of the project's images to read its data; run docker compose pull");
 
   const application = applicationOf(copying);
   const metadata = { name: podName, namespace, annotations: { [unfinishedCopyAnnotation]: application.name } };
@@ -126,36 +136,65 @@ async function copyInOnePod(
   try {
     await client.resource(resourceTypes.pods).create({ apiVersion: 'v1', kind: 'Pod', metadata, spec }, { signal });
     await untilRunning(copying);
-    for (const { claim, from } of due) {
-      const archive = readData(from, image, application, signal);
-      const tally = await withProgress(() => `Copying ${from}`, unpack(copying, claim, archive)).catch((error: unknown) => {
-        signal.throwIfAborted();
-        throw new ConfigError(
-          `failed to copy ${from} into the claim ${claim}: ${errorMessage(error)}. Repeat the command to start again`,
-        );
-      });
-      const patch = { metadata: { annotations: { [unfinishedCopyAnnotation]: null } } };
-      await client.resource(claimType).patch(claim, patch, { namespace, signal, type: 'merge' });
-      print(`persistentvolumeclaim/${claim} has the data of ${from}: ${tallyText(tally)}`);
-    }
+    for (const copy of due) await copyOne(copying, copy);
   } finally {
-    await removeReaders(application);
+    if (due.some(({ selection }) => selection === undefined)) await removeReaders(application);
     await client.resource(resourceTypes.pods).delete(podName, { namespace }).catch(ignoreNotFound);
   }
 }
 
-/** @throws Error unless the claim then has as many files and bytes as the archive */
-async function unpack({ client, signal, namespace }: Copying, claim: string, archive: AsyncIterable<Buffer>): Promise<Tally> {
+/** Several directories can share a claim. */
+function directoryOf({ copies }: Copying, copy: DataCopy): string {
+  return `/claims/${copies.indexOf(copy)}`;
+}
+
+async function copyOne(copying: Copying, copy: DataCopy): Promise<void> {
+  const { client, signal, namespace, listedMs, print } = copying;
+  const { claim, from, into } = copy;
   const sent = { files: 0, bytes: 0 };
-  const [stdin, stdout, stderr] = [Readable.from(tallyArchive(archive, sent)), new PassThrough(), new PassThrough()];
-  const printed = Promise.all([text(stdout), text(stderr)]);
-  const command = ['sh', '-ec', unpackScript, `/claims/${claim}`, archiveRoot];
+  const unpacking = unpack(copying, copy, tallyArchive(archiveOf(copying, copy), sent), sent);
+  await withProgress(() => `Copying ${from}: ${mebibytesText(sent.bytes)}`, unpacking).catch((error: unknown) => {
+    signal.throwIfAborted();
+    throw new ConfigError(
+      `failed to copy ${from} into the claim ${claim}: ${errorMessage(error)}. Repeat the command to start again`,
+    );
+  });
+
+  // The time is that of one directory, so a claim that several share keeps its own.
+  const annotations = {
+    [unfinishedCopyAnnotation]: null,
+    ...(!into && { [sentAtAnnotation]: new Date(listedMs).toISOString() }),
+  };
+  await client.resource(claimType).patch(claim, { metadata: { annotations } }, { namespace, signal, type: 'merge' });
+  if (into !== undefined) print(`persistentvolumeclaim/${claim} has the edits of ${from}: ${tallyText(sent)}`);
+  else if (isFirstCopyOfData(copy)) print(`persistentvolumeclaim/${claim} has the data of ${from}: ${tallyText(sent)}`);
+}
+
+async function* archiveOf(copying: Copying, { from, selection }: DataCopy): AsyncGenerator<Buffer> {
+  if (selection !== undefined) {
+    yield* tarOf(selection, archiveRoot);
+    yield tarEnd;
+    return;
+  }
+
+  const [image] = copying.localImages;
+  if (image === undefined) throw new Error("Docker needs one of the project's images to read its data; run docker compose pull");
+  yield* readData(from, image, applicationOf(copying), copying.signal);
+}
+
+/** @throws Error if tar fails, or if a new claim then differs from the archive in its files or bytes */
+async function unpack(copying: Copying, copy: DataCopy, archive: AsyncIterable<Buffer>, sent: Tally): Promise<void> {
+  const { client, signal, namespace } = copying;
+  const [stdin, stdout, stderr] = [Readable.from(archive), new PassThrough(), new PassThrough()];
+  const printed = Promise.all([tallyListing(stdout), text(stderr)]);
+  const isNew = copy.into === undefined;
+  const command = ['sh', '-ec', isNew ? unpackScript : overwriteScript, directoryOf(copying, copy), archiveRoot];
   try {
     const exitCode = await execInPod(client, { namespace, pod: podName }, command, { stdin, stdout, stderr, signal });
     for (const stream of [stdout, stderr]) stream.end();
-    const [counted, errors] = await printed;
+    const [found, errors] = await printed;
     if (exitCode !== 0) throw new Error(errors.trim() || `tar exited with ${exitCode}`);
-    return checkTally(sent, counted);
+    if (isNew) checkTally(sent, found);
   } finally {
     stdin.destroy();
   }
@@ -168,11 +207,7 @@ async function untilRunning(copying: Copying): Promise<void> {
     const { status } = await client.resource(resourceTypes.pods).get(podName, { namespace, signal });
     if (status?.phase === 'Running') return undefined;
 
-    const { reason = '', message = '' } = status?.containerStatuses?.[0]?.state?.waiting ?? {};
-    if (reason === 'ImagePullBackOff')
-      throw new ConfigError(
-        `the copy needs the image ${copyImage} (${message}); pull it here, and run "flotilla image load ${copyImage}"`,
-      );
+    const { message = '' } = status?.containerStatuses?.[0]?.state?.waiting ?? {};
     const cause = message || status?.conditions?.find((condition) => condition.status !== 'True')?.message;
     return new NotYet(cause && `${what}: ${cause}`);
   });

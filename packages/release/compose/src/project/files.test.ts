@@ -1,12 +1,17 @@
 import assert from 'node:assert/strict';
-import { symlinkSync } from 'node:fs';
+import { mkdirSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { isComposeProject } from '@flotilla/deploy';
 import { directoryWith } from '@flotilla/deploy/testing';
+import { tarEnd, unpackFiles } from '@flotilla/images';
+import { idOf, nameOf } from '../translate/host-entries.ts';
 import { readHostPath } from './host-paths.ts';
 import { objectsText } from './print-objects.ts';
 import { refuseProblems } from './problems.ts';
+import { tarOf } from './tar-of.ts';
 
 const services = 'services:\n  web:\n    image: app\n';
 const manifest = 'apiVersion: v1\nkind: ConfigMap\ndata:\n  services: x\n';
@@ -64,24 +69,32 @@ test('a problem names the line to change, also in an anchor, a list or an overri
   assert.equal(placeOf('services.included.ipc'), 'services.included.ipc:');
 });
 
-test('a mounted directory is read with its subdirectories, but not through a link that leaves it', (t) => {
-  const directory = directoryWith(t, { 'conf/a': '1', 'conf/sub/b': '2', secret: '3' });
+test('a mounted directory arrives with its modes, times, links, empty directories and odd names', async (t) => {
+  const directory = directoryWith(t, { 'conf/.wh.a': '1', 'conf/sub/é b': '2', secret: '3' });
   const conf = join(directory, 'conf');
-  symlinkSync('sub/b', join(conf, 'inner'));
-  const read = readHostPath(conf).files.map(({ path, content }) => `${path}=${content}`);
-  assert.deepEqual(read, ['a=1', 'inner=2', 'sub/b=2']);
-
   symlinkSync('../secret', join(conf, 'outer'));
-  assert.deepEqual(readHostPath(conf), { kind: 'directory', files: [], obstacle: 'has the link outer, which leads outside it' });
+  mkdirSync(join(conf, 'empty'), 0o700);
+  writeFileSync(Buffer.from(`${conf}/\xff`, 'latin1'), '', { mode: 0o751 });
+  utimesSync(join(conf, '.wh.a'), 1_000, 1_000);
+
+  const source = readHostPath(conf);
+  const target = directoryWith(t, {});
+  await unpackFiles(Readable.from([await buffer(tarOf({ source, entries: source.entries }, 'content')), tarEnd]), target);
+  const arrived = readHostPath(join(target, 'content'));
+  assert.deepEqual(arrived.entries.map(nameOf), ['', '.wh.a', 'empty', 'outer', 'sub', '\ufffd', 'sub/é b']);
+  assert.equal(idOf({ source: arrived, entries: arrived.entries }), idOf({ source, entries: source.entries }));
+  assert.deepEqual([arrived.entries[1]?.mtimeMs, arrived.entries[3]?.target], [1_000_000, '../secret']);
 });
 
-test('reading a mounted path stops at the limits, and at a device', (t) => {
-  const many = Object.fromEntries(Array.from({ length: 501 }, (_, index) => [`many/${index}`, '']));
-  const directory = directoryWith(t, { large: Buffer.alloc(2 ** 20 + 1), ...many });
-  assert.match(readHostPath(join(directory, 'large')).obstacle ?? '', /larger than the 1 MiB/);
-  assert.match(readHostPath(join(directory, 'many')).obstacle ?? '', /more than the 500 files/);
+test('a device cannot be mounted, and a file that changes during a release stops it', (t) => {
+  const directory = directoryWith(t, { a: 'one' });
   assert.match(readHostPath('/dev/zero').obstacle ?? '', /is a socket, pipe or device/);
   assert.equal(readHostPath(join(directory, 'none')).kind, 'missing');
+
+  const source = readHostPath(join(directory, 'a'));
+  idOf({ source, entries: source.entries });
+  writeFileSync(join(directory, 'a'), 'two');
+  assert.throws(() => source.entries.map((entry) => [...source.read(entry)]), /a has changed during the release/);
 });
 
 test('printed objects have their Secrets only as comments, without values', () => {

@@ -2,7 +2,6 @@
 
 import { randomUUID } from 'node:crypto';
 import {
-  hasReason,
   ignoreNotFound,
   isLinkPair,
   type KubernetesObject,
@@ -22,6 +21,7 @@ import type { Facts, Peer } from '../translate/facts.ts';
 import { manifest } from '../translate/manifest.ts';
 import { networkNameOf, type Project } from '../translate/model.ts';
 import { shortHash } from '../translate/names.ts';
+import { createNamespace } from './create-namespace.ts';
 
 const policyType: ResourceNames = resourceTypes.networkPolicies;
 const connectTimeoutMs = 30_000;
@@ -208,16 +208,6 @@ function policyOf(side: Side, token: string): KubernetesObject {
     { spec: unconnectedLinkSpec },
   );
   return { ...policy, metadata: { ...policy.metadata, namespace, labels: { [linkNames.label]: 'true' } } };
-}
-
-/** The plan has made sure that it exists, or may be created. */
-async function createNamespace({ client, signal }: Access, name: string): Promise<void> {
-  await client
-    .resource(resourceTypes.namespaces)
-    .create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name }, spec: {} }, { signal })
-    .catch((error: unknown) => {
-      if (!hasReason(error, 'AlreadyExists', 'Forbidden')) throw error;
-    });
 }
 
 async function awaitConnection({ client, signal }: Access, side: Side): Promise<void> {

@@ -4,7 +4,7 @@ import { ConfigError } from '@flotilla/base';
 import { printWarning } from '@flotilla/process';
 import { type Application, markOf } from '@flotilla/records';
 import { ProgramError, runProgram, streamProgram } from '@flotilla/system';
-import type { DataCopy } from '../translate/storage.ts';
+import type { DataCopy } from '../translate/data-directory.ts';
 
 interface Container {
   readonly Config: { readonly Labels: Readonly<Record<string, string>> };

@@ -21,6 +21,7 @@ import type { LoadedProject } from './read-project.ts';
 /** The part of `Inspection.Config` that a release uses. Durations are nanoseconds. */
 interface ImageConfig {
   readonly Cmd?: readonly string[] | null;
+  readonly User?: string;
   readonly Volumes?: object | null;
   readonly ExposedPorts?: object | null;
   readonly Healthcheck?: { readonly Test?: string[]; readonly Retries?: number } & Partial<
@@ -174,7 +175,7 @@ async function registryDigest(
 }
 
 function factsOf(reference: string, { Config, Created }: Inspection, digest: string | undefined): ImageFacts {
-  const { Cmd, Volumes, ExposedPorts, Healthcheck: check }: ImageConfig = Config ?? {};
+  const { Cmd, User, Volumes, ExposedPorts, Healthcheck: check }: ImageConfig = Config ?? {};
   const duration = (nanoseconds = 0) => `${Math.ceil(nanoseconds / 1e6)}ms`;
   const healthcheck = check && {
     test: check.Test ?? [],
@@ -189,6 +190,7 @@ function factsOf(reference: string, { Config, Created }: Inspection, digest: str
     volumes: Object.keys(Volumes ?? {}),
     ports: Object.keys(ExposedPorts ?? {}),
     cmd: Cmd ?? [],
+    ...(User && { user: User }),
     healthcheck: healthcheck ?? undefined,
   };
 }

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { linkSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { linkSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
-import { findProgram, program, requires } from '@flotilla/testing';
-import { checkTally, tallyArchive, unpackScript } from './tally-archive.ts';
+import { program, requires } from '@flotilla/testing';
+import { checkTally, overwriteScript, tallyArchive, tallyListing, unpackScript } from './tally-archive.ts';
 
 function directoryOf(t: TestContext): string {
   const directory = mkdtempSync(join(tmpdir(), 'flotilla-tally-'));
@@ -45,30 +45,54 @@ async function tallied(archive: Buffer, chunkBytes = 700) {
   return { tally, output: await buffer(tallyArchive(Readable.from(chunks), tally)) };
 }
 
-/** Runs the pod's script with BusyBox's programs. */
-function unpack(t: TestContext, input: Buffer) {
-  const [bin, target] = [directoryOf(t), directoryOf(t)];
-  for (const name of ['sh', 'tar', 'cat', 'find', 'stat', 'awk']) symlinkSync(findProgram('busybox') ?? '', join(bin, name));
-  const script = unpackScript.replace('; sync', ''); // It would flush every disk of this machine.
-  const counted = execFileSync(join(bin, 'sh'), ['-ec', script, target, 'data'], { input, env: { PATH: bin }, encoding: 'utf8' });
-  return { counted, read: (name: string) => readFileSync(join(target, 'data', name), 'utf8') };
+/** Runs the pod's script. */
+async function unpack(target: string, input: Buffer, script = unpackScript) {
+  const command = script.replace('; sync -f "$1"', ''); // It would flush the disk of this machine.
+  return tallyListing(Readable.from([execFileSync('sh', ['-ec', command, target, 'data'], { input })]));
 }
 
-test('a file whose size is only in a PAX record arrives whole, or else is missed', requires(program('busybox')), async (t) => {
-  const zeros = '\0'.repeat(20_000);
-  const archive = Buffer.concat([paxHeaders('data/b', zeros.length), block(zeros), header('data/c', '0', 4), block('last'), end]);
-  const { tally, output } = await tallied(archive);
+test(
+  'a file whose size is only in a PAX record arrives whole, and one that is missing is noticed',
+  requires(program('tar')),
+  async (t) => {
+    const zeros = '\0'.repeat(20_000);
+    const archive = Buffer.concat([
+      paxHeaders('data/b', zeros.length),
+      block(zeros),
+      header('data/c', '0', 4),
+      block('last'),
+      end,
+    ]);
+    const { tally, output } = await tallied(archive);
 
-  const { counted, read } = unpack(t, output);
-  assert.deepEqual(checkTally(tally, counted), { files: 2, bytes: 20_004 });
-  assert.deepEqual([read('b'), read('c')], [zeros, 'last']);
-  assert.throws(
-    () => checkTally(tally, unpack(t, archive).counted),
-    /sent 2 files with 20004 bytes, but the claim has 1 file with 0/,
-  );
-});
+    const target = directoryOf(t);
+    assert.deepEqual([await unpack(target, output), readFileSync(join(target, 'data/b'), 'utf8')], [tally, zeros]);
+    assert.throws(
+      () => checkTally(tally, { files: 1, bytes: 0 }),
+      /sent 2 files with 20004 bytes, but the claim has 1 file with 0/,
+    );
+  },
+);
 
-test('both ends count links, empty files and odd names alike', requires(program('busybox', 'tar')), async (t) => {
+test(
+  "edits replace their files, and leave the claim's other files and its directories alone",
+  requires(program('tar')),
+  async (t) => {
+    const [source, target] = [directoryOf(t), directoryOf(t)];
+    for (const [root, mode, names] of [
+      [source, 0o755, 'a'],
+      [target, 0o700, 'ab'],
+    ] as const) {
+      mkdirSync(join(root, 'data'), mode);
+      for (const name of names) writeFileSync(join(root, 'data', name), root);
+    }
+    await unpack(target, execFileSync('tar', ['-c', '-C', source, 'data']), overwriteScript);
+    const contents = ['a', 'b'].map((name) => readFileSync(join(target, 'data', name), 'utf8'));
+    assert.deepEqual([contents, statSync(join(target, 'data')).mode & 0o777], [[source, target], 0o700]);
+  },
+);
+
+test('both ends count links, empty files and odd names alike', requires(program('tar')), async (t) => {
   const source = directoryOf(t);
   const data = join(source, 'data');
   mkdirSync(join(data, 'directory'), { recursive: true });
@@ -80,7 +104,7 @@ test('both ends count links, empty files and odd names alike', requires(program(
   const archive = execFileSync('tar', ['-c', '--format=pax', '-C', source, 'data']);
   for (const chunkBytes of [1, 512, archive.length]) {
     const { tally, output } = await tallied(archive, chunkBytes);
-    assert.deepEqual(checkTally(tally, unpack(t, output).counted), { files: 5, bytes: 5 });
+    for (const counted of [tally, await unpack(directoryOf(t), output)]) assert.deepEqual(counted, { files: 5, bytes: 5 });
   }
 });
 

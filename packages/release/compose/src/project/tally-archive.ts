@@ -1,4 +1,7 @@
-/** Counts what a tar archive holds, and makes it readable for the `tar` of BusyBox. */
+/** Counts what a tar archive holds, and what has arrived in a claim. */
+
+import { createInterface } from 'node:readline';
+import type { Readable } from 'node:stream';
 
 /** What the two ends of a copy must agree on. */
 export interface Tally {
@@ -9,17 +12,15 @@ export interface Tally {
 }
 
 const blockBytes = 512;
-/** The start and end of a header's fields. */
-const numbers = { uid: [108, 116], gid: [116, 124], size: [124, 136] } as const;
-const checksum = [148, 156] as const;
+/** The start and end of a header's field. */
+const sizeField = [124, 136] as const;
 const typeOffset = 156;
 const regularTypes = '\u{0}07';
 /** Directories, and the headers that describe another entry. */
 const uncountedTypes = '5xgLK';
 
 /**
- * Passes an archive on, and adds its content to `tally`. Docker states a size of 8 GiB or more, and a large owner's ID, only in
- * a PAX record, which BusyBox ignores. Those are therefore written into the entry's own header too, in base 256.
+ * Passes an archive on, and adds its content to `tally`. Docker states a size of 8 GiB or more only in a PAX record.
  * @throws Error if the archive is cut short
  */
 export async function* tallyArchive(archive: AsyncIterable<Buffer>, tally: Tally): AsyncGenerator<Buffer> {
@@ -33,10 +34,9 @@ export async function* tallyArchive(archive: AsyncIterable<Buffer>, tally: Tally
 
   const readHeader = (header: Buffer) => {
     const type = String.fromCharCode(header[typeOffset] ?? 0);
-    if (type !== 'x') applyPax(header, pax);
+    const size = Number(pax.get('size') ?? sizeOf(header));
     pax = new Map();
 
-    const size = sizeOf(header);
     const padded = Math.ceil(size / blockBytes) * blockBytes;
     isPax = type === 'x' && size > 0;
     [wanted, passing] = isPax ? [padded, 0] : [blockBytes, padded];
@@ -45,13 +45,11 @@ export async function* tallyArchive(archive: AsyncIterable<Buffer>, tally: Tally
   };
 
   for await (const chunk of archive) {
-    const output: Buffer[] = [];
     for (let rest = chunk; rest.length > 0;) {
       const piece = rest.subarray(0, passing > 0 ? Math.min(passing, rest.length) : wanted - pending.length);
       rest = rest.subarray(piece.length);
       if (passing > 0) {
         passing -= piece.length;
-        output.push(piece);
         continue;
       }
 
@@ -60,13 +58,11 @@ export async function* tallyArchive(archive: AsyncIterable<Buffer>, tally: Tally
       if (isPax) [pax, isPax, wanted] = [parsePax(pending), false, blockBytes];
       else if (pending.every((byte) => byte === 0)) passing = Number.POSITIVE_INFINITY;
       else readHeader(pending);
-      output.push(pending);
       pending = Buffer.alloc(0);
     }
-    // One message for each header would slow a copy of many small files down.
-    yield output.length === 1 && output[0] !== undefined ? output[0] : Buffer.concat(output);
+    yield chunk;
   }
-  if (passing !== Number.POSITIVE_INFINITY) throw new Error("Docker's archive ends too early");
+  if (passing !== Number.POSITIVE_INFINITY) throw new Error('the archive ends too early');
 }
 
 /** Each record is `LENGTH KEY=VALUE` and a line feed. A value may have line feeds too. */
@@ -80,45 +76,38 @@ function parsePax(block: Buffer): Map<string, string> {
   }
 }
 
-function applyPax(header: Buffer, pax: ReadonlyMap<string, string>): void {
-  for (const [key, [start, end]] of Object.entries(numbers)) {
-    const value = pax.get(key);
-    if (value === undefined) continue;
-    header.fill(0, start, end).writeBigUInt64BE(BigInt(value), end - 8);
-    header[start] = 0x80;
-  }
-
-  const sum = header.fill(' ', ...checksum).reduce((total, byte) => total + byte, 0);
-  header.write(`${sum.toString(8).padStart(6, '0')}\0`, checksum[0], 'latin1');
-}
-
 function sizeOf(header: Buffer): number {
-  const [start, end] = numbers.size;
+  const [start, end] = sizeField;
   if (header[start] === 0x80) return Number(header.readBigUInt64BE(end - 8));
   return Number.parseInt(header.toString('latin1', start, end), 8) || 0;
 }
 
-/**
- * A shell script that unpacks its input in the directory `$0`, and prints the tally of the directory `$1` in it as JSON.
- * `cat` reads the archive's padding, so that a failure at the end of its source is not missed.
- */
-export const unpackScript = `
-  cd "$0"; tar -x --numeric-owner -f - >&2; cat >/dev/null; sync
-  find "$1" -xdev ! -type d -exec stat -c '%h %i %s %F' {} + | awk '
-    { files++ }
-    $4 == "regular" && ($1 == 1 || !seen[$2]++) { bytes += $3 }
-    END { printf "{\\"files\\":%.0f,\\"bytes\\":%.0f}", files, bytes }'`;
+/** `cat` reads the archive's padding, so that a failure at the end of its source is not missed. */
+const extract = (flags: string) => `cd "$0"; tar -x -p --numeric-owner ${flags} -f - >&2; cat >/dev/null; sync -f "$1"`;
+
+/** A shell script that unpacks its input in the directory `$0`, and lists the directory `$1` in it for `tallyListing`. */
+export const unpackScript = `${extract('')}; find "$1" -xdev ! -type d -printf '%y %s %n %i\\n'`;
+/** The same for a claim with data, whose directories keep their owners and modes. It lists nothing. */
+export const overwriteScript = extract('--no-overwrite-dir --keep-directory-symlink');
+
+export async function tallyListing(input: Readable): Promise<Tally> {
+  const tally = { files: 0, bytes: 0 };
+  const linked = new Set<string>();
+  for await (const line of createInterface({ input })) {
+    const [type, size, links, inode = ''] = line.split(' ');
+    tally.files++;
+    if (type === 'f' && !linked.has(inode)) tally.bytes += Number(size);
+    if (links !== '1') linked.add(inode);
+  }
+  return tally;
+}
 
 export function tallyText({ files, bytes }: Tally): string {
   return `${files} ${files === 1 ? 'file' : 'files'} with ${bytes} bytes`;
 }
 
-/**
- * @param counted the output of `unpackScript`
- * @throws Error if it differs from what was sent
- */
-export function checkTally(sent: Tally, counted: string): Tally {
-  const [expected, found] = [sent, JSON.parse(counted)].map(tallyText);
-  if (found !== expected) throw new Error(`Docker has sent ${expected}, but the claim has ${found}`);
-  return sent;
+/** @throws Error if they differ */
+export function checkTally(sent: Tally, arrived: Tally): void {
+  const [expected, found] = [sent, arrived].map(tallyText);
+  if (found !== expected) throw new Error(`this machine has sent ${expected}, but the claim has ${found}`);
 }

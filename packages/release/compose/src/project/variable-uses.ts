@@ -94,8 +94,9 @@ function envFilesOf(written: unknown, directory: string) {
     const path = resolve(directory, textAt(entry, 'path') ?? String(entry));
     if (relative(directory, path).includes('$')) return [];
 
-    const { files, obstacle } = readHostPath(path);
-    const text = obstacle === undefined ? new TextDecoder().decode(files[0]?.content) : undefined;
+    const { entries, obstacle, read } = readHostPath(path);
+    const content = () => Buffer.concat(entries.slice(0, 1).flatMap((file) => [...read(file)]));
+    const text = obstacle === undefined ? new TextDecoder().decode(content()) : undefined;
     return { name: `./${relative(directory, path)}`, text, isRaw: textAt(entry, 'format') === 'raw' };
   });
 }

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Setting, type Translated, translated } from '../testing/translated.ts';
+import type { HostPath } from './facts.ts';
+import { madeEntry } from './host-entries.ts';
 
 const named = (source: string, target = '/data', more = {}) => ({ type: 'volume', source, target, ...more });
 const bind = (path: string, target = '/data', more = {}) => ({ type: 'bind', source: `/home/me/shop/${path}`, target, ...more });
@@ -148,13 +150,18 @@ test('a file that is missing, or that Docker has replaced by a directory, does n
   assert.deepEqual([chosen.refusals, release(directory, { after: chosen }).refusals], ['', '']);
 });
 
-test('local files that a claim does not get are named, however large they are', () => {
-  const readHostPath = () => ({ kind: 'directory', files: [], obstacle: 'is too large' }) as const;
+test('local files that a claim does not get are named, whatever else the directory has', () => {
+  const site = (ctimeMs: number): HostPath => ({
+    kind: 'directory',
+    entries: [madeEntry('', 'directory', 0o755), { ...madeEntry('index.html', 'file', 0o644), ctimeMs }],
+    obstacle: 'has the socket, pipe or device s',
+    read: () => [],
+    hashOf: () => '',
+  });
   for (const isReadOnly of [true, false]) {
     const services = { web: [bind('site', '/www', { read_only: isReadOnly })] };
-    const after = release(services, { readHostPath, flags: { mount: ['./site=copy'] } });
-    assert.deepEqual(after.unsent, []);
-    assert.match(release(services, { after, readHostPath, hasChangedSince: () => true }).unsent.join(), /^the files of \.\/site/);
-    assert.equal(release(services, { after, readHostPath }).unsent.length, isReadOnly ? 1 : 0);
+    const after = release(services, { readHostPath: () => site(0), flags: { mount: ['./site=copy'] } });
+    assert.deepEqual([after.unsent, release(services, { after, readHostPath: () => site(0) }).unsent], [[], []]);
+    assert.match(release(services, { after, readHostPath: () => site(2) }).unsent.join(), /^the files of \.\/site .*index.html/);
   }
 });

@@ -4,7 +4,7 @@ import { backupAnnotations } from '@flotilla/api';
 import { parseGoDuration } from '@flotilla/base';
 import { recordAt } from '@flotilla/records';
 import type { Context, Member } from './member.ts';
-import type { Mounts } from './mounts.ts';
+import type { Mounts } from './pod-volumes.ts';
 import type { Variables } from './variables.ts';
 
 /**
@@ -20,7 +20,7 @@ export function backupHooksOf(
   const extension = recordAt(service['x-flotilla']);
   const { pre_backup: pre, post_backup: post, backup_pause: pause, backup_timeout: timeout } = extension;
   if ([pre, post, pause, timeout].every((value) => value === undefined)) return {};
-  if (isJob || mounts.claims.length === 0) {
+  if (isJob || mounts.claims.length + mounts.unwrittenClaims.length === 0) {
     report.ignore(name, 'the backup hooks', 'a backup runs them only in a service that keeps running and has a volume');
     return {};
   }

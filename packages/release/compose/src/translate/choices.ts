@@ -4,7 +4,7 @@ import { isRecord } from '@flotilla/api';
 import { ConfigError, shellWords } from '@flotilla/base';
 import type { KeyPath, Report } from './report.ts';
 
-const mountChoices = ['empty', 'copy', 'files', 'none'] as const;
+const mountChoices = ['empty', 'copy', 'files', 'keep', 'none'] as const;
 /** `claim:NAME` is a claim that exists, and `claim:NAME/PATH` a directory in it. */
 export type MountChoice = (typeof mountChoices)[number] | `claim:${string}`;
 
@@ -15,6 +15,8 @@ export interface Choices {
   readonly published: Readonly<Record<string, readonly string[]>>;
   /** By the name of a volume, the path of a directory, or `SERVICE:PATH`. */
   readonly mounts: Readonly<Record<string, MountChoice>>;
+  /** The mounts whose local edits this one release sends, whatever the cluster has. */
+  readonly sent: readonly string[];
   /** The variables that may be unset. */
   readonly unset: readonly string[];
   /** The services that may be sites without the protection that their labels ask of a proxy. */
@@ -58,9 +60,12 @@ export function parseChoices(flags: ChoiceFlags): Choices {
   const mounts = mount.map((text) => {
     const [, subject, word = ''] = /^(.+)=(.*)$/.exec(text) ?? [];
     const [, claim] = /^claim:([a-z0-9][a-z0-9.-]*(?:\/(?!\.\.(?:\/|$))[^/]+)*)$/.exec(word) ?? [];
-    const choice = claim === undefined ? mountChoices.find((each) => each === word) : (`claim:${claim}` as const);
+    const choice =
+      claim === undefined ? ([...mountChoices, 'send'] as const).find((each) => each === word) : (`claim:${claim}` as const);
     if (subject === undefined || choice === undefined)
-      throw new ConfigError(`--mount ${text}: want NAME=CHOICE, where CHOICE is one of ${mountChoices.join(', ')}, claim:CLAIM`);
+      throw new ConfigError(
+        `--mount ${text}: want NAME=CHOICE, where CHOICE is one of ${mountChoices.join(', ')}, send, claim:CLAIM`,
+      );
     return [subject.replace(/(?<=.)\/+$/, ''), choice] as const;
   });
 
@@ -73,7 +78,8 @@ export function parseChoices(flags: ChoiceFlags): Choices {
   return {
     sites: Object.fromEntries(sites),
     published: Object.fromEntries(published),
-    mounts: Object.fromEntries(mounts),
+    mounts: Object.fromEntries(mounts.flatMap(([subject, choice]) => (choice === 'send' ? [] : [[subject, choice]]))),
+    sent: mounts.flatMap(([subject, choice]) => (choice === 'send' ? subject : [])),
     unset: allowUnset.flatMap((names) => names.split(',')),
     unprotected: allowUnprotected.flatMap((names) => names.split(',')),
     ambiguous: (flags.allowAmbiguous ?? []).flatMap((names) => names.split(',')),
@@ -81,7 +87,7 @@ export function parseChoices(flags: ChoiceFlags): Choices {
   };
 }
 
-export function flagFor(subject: string, choice: MountChoice): string {
+export function flagFor(subject: string, choice: MountChoice | 'send'): string {
   return `--mount ${shellWords(`${subject}=${choice}`)}`;
 }
 
@@ -89,10 +95,14 @@ export function flagFor(subject: string, choice: MountChoice): string {
 export function withRemembered(flags: Choices, memory: Partial<Choices>, isCopy: boolean): Choices {
   // The copy of a namespace must not publish the original's hostnames and ports.
   const { sites, published } = isCopy ? flags : memory;
+  const remembered = Object.entries(memory.mounts ?? {}).filter(
+    ([subject, choice]) => choice !== 'keep' || !flags.sent.includes(subject),
+  );
   return {
     sites: { ...sites, ...flags.sites },
     published: { ...published, ...flags.published },
-    mounts: { ...memory.mounts, ...flags.mounts },
+    mounts: { ...Object.fromEntries(remembered), ...flags.mounts },
+    sent: flags.sent,
     unset: [...(memory.unset ?? []), ...flags.unset],
     unprotected: [...(memory.unprotected ?? []), ...flags.unprotected],
     ambiguous: [...(memory.ambiguous ?? []), ...flags.ambiguous],

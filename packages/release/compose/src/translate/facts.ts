@@ -16,22 +16,35 @@ export interface ImageFacts {
   /** Such as `80/tcp`. */
   readonly ports: readonly string[];
   readonly cmd: readonly string[];
+  readonly user?: string | undefined;
   readonly healthcheck?: Healthcheck | undefined;
 }
 
-export interface HostFile {
-  /** Relative to the mounted directory, or empty for a mounted file. */
+export interface HostEntry {
+  /** Relative to the mounted path, and empty for that itself. Each character is one byte, because a name need not be UTF-8. */
   readonly path: string;
-  readonly content: Uint8Array;
-  readonly isExecutable: boolean;
+  readonly type: 'file' | 'directory' | 'link';
+  readonly mode: number;
+  readonly uid: number;
+  readonly gid: number;
+  readonly size: number;
+  readonly mtimeMs: number;
+  readonly ctimeMs: number;
+  /** Of a link, in the encoding of `path`. */
+  readonly target?: string | undefined;
 }
 
 /** What the user's machine has at a path that a project mounts. */
 export interface HostPath {
   readonly kind: 'missing' | 'file' | 'directory';
-  readonly files: readonly HostFile[];
+  /** Each directory precedes its content. With an obstacle, some may be missing. */
+  readonly entries: readonly HostEntry[];
   /** Why its files cannot travel with a release. Completes "PATH …". */
   readonly obstacle?: string | undefined;
+  /** @throws ConfigError if the file cannot be read, or has changed since it was listed */
+  read(file: HostEntry): Iterable<Buffer>;
+  /** @throws as `read` does */
+  hashOf(file: HostEntry): string;
 }
 
 /** A variable that a service uses, by interpolation or because it is passed on. */
@@ -47,13 +60,15 @@ export interface VariableUse {
 }
 
 /** What one release leaves for the next, in a ConfigMap. */
-export interface Memory extends Partial<Choices> {
+export interface Memory extends Partial<Omit<Choices, 'sent'>> {
   /** Where it was written. A restore can copy it into another namespace. */
   readonly namespace?: string;
   /** The claim that each `SERVICE:PATH` mounts. */
   readonly claims?: Readonly<Record<string, string>>;
   /** The same for the services that have left the files, while those claims exist. */
   readonly formerClaims?: Readonly<Record<string, string>>;
+  /** The mounts that a release of 0.10 has made readable for every user of the container. They stay so. */
+  readonly readableByAll?: readonly string[];
   /** The CPU architecture of the builds. */
   readonly architecture?: string | undefined;
 }
@@ -64,7 +79,10 @@ interface ClaimFacts {
   readonly size: string;
   /** The node on which its volume is a directory. */
   readonly node?: string | undefined;
-  readonly createdMs?: number;
+  /** When it was created, or last got the owner's edits. */
+  readonly filledMs?: number;
+  /** Of a mounted file's claim: the versions that a service has changed. */
+  readonly written?: readonly string[];
 }
 
 /** Another project with which this one shares a network. */
@@ -101,8 +119,10 @@ export interface Facts {
   /** By service. */
   readonly uses: Readonly<Record<string, readonly VariableUse[]>>;
   readHostPath(path: string): HostPath;
-  /** Whether anything in a directory has changed since then. */
-  hasChangedSince(path: string, timeMs: number): boolean;
+  /** The user who releases. Undefined on a system whose user IDs mean nothing in a container, such as macOS. */
+  readonly userId: number | undefined;
+  /** A new, random name for a version of a writable file. */
+  newVersion(): string;
   /** The local engine's volumes: each under its name, and the project's anonymous ones under `SERVICE:PATH` too. */
   readonly localVolumes: ReadonlyMap<string, string>;
 

@@ -4,7 +4,7 @@ import { type ComposeLimits, composeNames, isTmpfsOption, ulimitNames } from '@f
 import { textAt } from '@flotilla/records';
 import type { Context, Member } from './member.ts';
 import type { Mount } from './model.ts';
-import type { Mounts } from './mounts.ts';
+import type { Mounts } from './pod-volumes.ts';
 import { findLive } from './running.ts';
 
 /** The annotation of the service's pods. There is none without such keys, so that other services do not restart for it. */

@@ -49,3 +49,10 @@ export class Report {
     this.#ignored.getOrInsert(reason, new Map()).getOrInsert(key, new Set()).add(owner);
   }
 }
+
+/** A list for a line of the plan. */
+export function abridged(items: readonly string[], shownMax = 20): string {
+  return items.length > shownMax
+    ? `${items.slice(0, shownMax).join(', ')} and ${items.length - shownMax} more`
+    : items.join(', ');
+}

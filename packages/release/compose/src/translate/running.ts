@@ -1,6 +1,7 @@
 /** What the namespace runs now, as far as a release must compare itself with it. */
 
 import { composeNames, isRecord, type KubernetesObject, readJson } from '@flotilla/api';
+import { archivesOf } from '@flotilla/deploy';
 import { annotationOf, applicationOf, countAt, fieldAt, listAt, recordAt, textAt } from '@flotilla/records';
 import { type Facts, type ImageFacts, imageAnnotation } from './facts.ts';
 
@@ -10,6 +11,10 @@ interface RunningMount {
   readonly subPath: string;
   /** Whether it is a single file that a release has sent. */
   readonly isFile: boolean;
+  /** Whether its files are items of a Secret, and not an archive. */
+  readonly isInSecret: boolean;
+  /** The claim of a writable file. `claim` is then undefined. */
+  readonly fileClaim: string | undefined;
 }
 
 /** The Deployment, Job or CronJob of a Compose service. */
@@ -40,7 +45,7 @@ export function runningServices(facts: Surroundings): readonly RunningService[] 
     const spec = recordAt(template, 'spec');
     const [port] = listAt(listAt(spec, 'containers')[0], 'ports');
     const awaitedPort = port === undefined ? undefined : countAt(port, 'containerPort');
-    return { label, owner: ownerOf(facts, workload), image: imageOf(workload), mounts: mountsOf(spec), awaitedPort };
+    return { label, owner: ownerOf(facts, workload), image: imageOf(workload), mounts: mountsOf(template), awaitedPort };
   });
 }
 
@@ -57,15 +62,21 @@ function imageOf(workload: KubernetesObject): ImageFacts | undefined {
   return isRecord(value) ? { ...value, ...defaults, ...value } : undefined;
 }
 
-function mountsOf(podSpec: unknown): readonly RunningMount[] {
+function mountsOf(template: unknown): readonly RunningMount[] {
+  const podSpec = recordAt(template, 'spec');
+  const archives = archivesOf(template);
   return listAt(listAt(podSpec, 'containers')[0], 'volumeMounts').map((mount) => {
     const volume = listAt(podSpec, 'volumes').find((one) => textAt(one, 'name') === textAt(mount, 'name'));
     const subPath = textAt(mount, 'subPath') ?? '';
+    const archive = archives.get(textAt(mount, 'name') ?? '');
+    const claim = textAt(volume, 'persistentVolumeClaim', 'claimName');
     return {
       path: textAt(mount, 'mountPath') ?? '',
-      claim: textAt(volume, 'persistentVolumeClaim', 'claimName'),
+      claim: archive === undefined ? claim : undefined,
+      fileClaim: archive === undefined ? undefined : claim,
+      isInSecret: fieldAt(volume, 'secret') !== undefined,
       subPath,
-      isFile: listAt(volume, 'secret', 'items').some((item) => textAt(item, 'path') === subPath),
+      isFile: archive === 'file' || listAt(volume, 'secret', 'items').some((item) => textAt(item, 'path') === subPath),
     };
   });
 }

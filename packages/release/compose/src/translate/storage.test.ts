@@ -90,20 +90,6 @@ test('an external volume is the claim of its name, which the release leaves alon
   assert.deepEqual(claimsOf(mounting([volume('data')], { project, after: created })), ['uploads']);
 });
 
-test('files and read-only directories travel with the release', () => {
-  const paths = { '/home/me/shop/a.conf': 'a', '/home/me/shop/init': { 'sub/run.sh': 'b' } };
-  const result = mounting([bind('./a.conf', '/a'), bind('./init', '/init', { read_only: true })], { paths });
-  assert.deepEqual(Object.values(recordAt(result.object('Secret/db-files'), 'data')), [btoa('a'), btoa('b')]);
-  assert.deepEqual(
-    listAt(listAt(podOf(result), 'volumes')[0], 'secret', 'items').map((item) => fieldAt(item, 'mode')),
-    [0o644, 0o755],
-  );
-  assert.deepEqual(
-    [strategyOf(result), result.notes],
-    ['RollingUpdate', ['Read-only: /a of db, because ./a.conf is sent with each release']],
-  );
-});
-
 test('a writable directory with files needs a choice, which later releases keep', () => {
   const paths = { '/home/me/shop/src': { 'main.js': '' } };
   const mounts = [bind('./src', '/app'), volume(undefined, '/app/node_modules')];
@@ -143,12 +129,9 @@ test("the engine's socket is always refused, and nothing of the machine is read"
   assert.match(mounting([bind('/etc/localtime')], { readHostPath }).notes.join(), /^Ignored: the mount of \/etc\/localtime/);
 });
 
-test('files beyond the limit, and a flag for something that is not mounted, are refused', () => {
-  const paths = { '/home/me/shop/a': 'x'.repeat(600_000) };
-  assert.match(
-    mounting([bind('./a', '/one'), bind('./a', '/two')], { paths }).refusals,
-    /exceed the limit of 1 MiB and 500 files/,
-  );
+test('a flag for something that is not mounted, or that does not fit it, is refused', () => {
+  assert.match(mounting([volume('data')], { flags: { mount: ['data=send'] } }).refusals, /only the edits of a mounted file/);
+  assert.match(mounting([volume('data')], { flags: { mount: ['data=keep'] } }).refusals, /a claim is always kept/);
   assert.match(mounting([volume('data')], { flags: { mount: ['date=empty'] } }).refusals, /mounts no date; it has data/);
   assert.match(mounting([volume('data')], { flags: { mount: ['data=copy'] } }).refusals, /this machine has no such data/);
 });
@@ -187,10 +170,4 @@ test('a read-only part of a data directory shows the data of its claim, and the 
   const result = mounting(mounts, { paths, flags: { mount: ['./data=copy'] } });
   assert.deepEqual([result.refusals, result.object('Secret/db-files')], ['', undefined]);
   assert.match(result.unsent.join(), /^the files of \.\/data\/uploads, .* --mount \.\/data\/uploads=files/);
-});
-
-test("a configuration that names Docker's DNS server is refused", () => {
-  const refusalsOf = (text: string) => mounting([bind('./n.conf')], { paths: { '/home/me/shop/n.conf': text } }).refusals;
-  assert.match(refusalsOf('http { resolver 127.0.0.11 valid=10s; }'), /the DNS server that only Docker has/);
-  assert.equal(refusalsOf('# resolver 127.0.0.11;'), '');
 });

@@ -4,11 +4,14 @@ import { basename, dirname, isAbsolute, posix, relative } from 'node:path';
 import { compareQuantities, type KubernetesObject } from '@flotilla/api';
 import type { ClaimUse } from './attached-data.ts';
 import { flagFor, type MountChoice, readExtension } from './choices.ts';
-import type { HostFile, HostPath } from './facts.ts';
+import { type DataCopy, firstCopy, laterCopy } from './data-directory.ts';
+import { commonUser } from './file-access.ts';
+import { hasData } from './host-entries.ts';
 import { manifest } from './manifest.ts';
 import { type Context, type Member, ownValue } from './member.ts';
 import type { Mount } from './model.ts';
 import { toLabel, uniqueLabel } from './names.ts';
+import { type Sent, SentFiles } from './sent-files.ts';
 
 /** `standard` does not enforce a size, but `why` reports a claim that exceeds it. */
 const defaultSize = '10Gi';
@@ -24,16 +27,9 @@ interface InClaim {
 
 export type Backing =
   | InClaim
-  | { readonly files: HostPath }
+  | Sent
   /** Nothing is mounted, by choice or because of a problem. */
   | undefined;
-
-/** Data of the user's machine with which a new claim starts. */
-export interface DataCopy {
-  readonly claim: string;
-  /** The name of a volume of the local engine, or the path of a directory. */
-  readonly from: string;
-}
 
 interface Claim {
   /** Unless the owner has chosen another claim. */
@@ -42,7 +38,7 @@ interface Claim {
   readonly subPath: string;
   /** What `--mount` calls it. */
   readonly subject: string;
-  /** See `DataCopy`. */
+  /** The name of a volume of the local engine, or the path of a directory. */
   readonly from: string;
   /** Where the user's machine has data for it. Completes "SUBJECT …". */
   readonly localData: string | undefined;
@@ -59,18 +55,24 @@ export class Storage {
   readonly uses: ClaimUse[] = [];
   /** What `--mount` may name. */
   readonly subjects = new Set<string>();
+  readonly sent: SentFiles;
   readonly #context: Context;
-  readonly #binds: readonly Mount[];
+  readonly #binds: readonly (Mount & { readonly service: string })[];
   readonly #claims = new Map<string, Claim>();
+  /** The directories whose claims have been compared with them. */
+  readonly #compared = new Set<string>();
 
   constructor(context: Context) {
     this.#context = context;
-    const mounts = Object.values(context.project.services).flatMap(({ volumes = [] }) => volumes);
+    this.sent = new SentFiles(context);
+    const mounts = Object.entries(context.project.services).flatMap(([service, { volumes = [] }]) =>
+      volumes.map((mount) => ({ ...mount, service })),
+    );
     this.#binds = mounts.filter(({ type }) => type === 'bind');
   }
 
   get objects(): readonly KubernetesObject[] {
-    return [...this.#claims.values()].map(({ name, size = defaultSize, storageClassName }) => {
+    const ofData = [...this.#claims.values()].map(({ name, size = defaultSize, storageClassName }) => {
       // A claim cannot shrink, and may have been expanded by hand.
       const current = ownValue(this.#context.facts.claims, name)?.size;
       const storage = current !== undefined && compareQuantities(current, size) > 0 ? current : size;
@@ -81,6 +83,7 @@ export class Storage {
       };
       return manifest('v1', 'PersistentVolumeClaim', { name }, { spec });
     });
+    return [...ofData, ...this.sent.claims];
   }
 
   named(member: Member, mount: Mount): Backing {
@@ -129,7 +132,7 @@ export class Storage {
   bind(member: Member, mount: Mount): Backing {
     const { facts, report } = this.#context;
     const { source = '', target } = mount;
-    const subject = this.#subjectOf(source);
+    const subject = this.subjectOf(source);
     const path = [...member.path, 'volumes'];
     const ask = (text: string) => report.add({ kind: 'consent', path, item: target, text });
     if (engineSocket.test(source))
@@ -148,8 +151,15 @@ export class Storage {
 
     const found = facts.readHostPath(source);
     // Docker leaves an empty directory where a mounted file is missing.
-    const isGone = found.kind !== 'file' && found.files.length === 0 && found.obstacle === undefined;
-    if (isGone && this.#wasFile(member, target) && ownValue(facts.flags.mounts, subject) === undefined)
+    const isGone = found.kind !== 'file' && found.entries.length <= 1 && found.obstacle === undefined;
+    const place = { member, target, subject };
+    const mounts = this.#binds.filter((other) => other.source === source);
+    const services = mounts.map(({ service }) => service);
+    const flagged = ownValue(facts.flags.mounts, subject);
+    const hasWrites = choice !== 'files' && this.sent.hasWrites(subject);
+    if (isGone && hasWrites && flagged !== 'empty' && !this.#exists(uniqueLabel(subject)))
+      return this.sent.writable(place, found, services);
+    if (isGone && this.sent.wasFile(place) && flagged === undefined)
       return ask(
         `${subject} was a file, and is now missing or an empty directory; bring the file back, or pass ${flagFor(subject, 'empty')} for a directory that the cluster keeps`,
       );
@@ -162,6 +172,10 @@ export class Storage {
       );
     if (found.kind === 'file' && found.obstacle !== undefined)
       return report.refuse(path, `${subject} ${found.obstacle}; put it into the image, or mount its directory`, target);
+    if (found.kind === 'file' && flagged === 'empty')
+      return report.refuse([], `${flagFor(subject, 'empty')}: ${subject} is a file, which always starts with its content`);
+    if (found.kind === 'file' && choice !== 'files' && (hasWrites || mounts.some((other) => !other.read_only)))
+      return this.sent.writable(place, found, services);
 
     const options = [
       `${flagFor(subject, 'copy')} to copy it into a claim once`,
@@ -174,7 +188,7 @@ export class Storage {
         `${subject} has files, and is writable; pass ${flagFor(subject, 'files')} to send them with each release, read-only, or ${options}`,
       );
     if (!mount.read_only) report.note(`Read-only: ${target} of ${member.name}, because ${subject} is sent with each release`);
-    return { files: found };
+    return this.sent.readOnly(place, found);
   }
 
   #choiceFor(subject: string): MountChoice | undefined {
@@ -187,24 +201,16 @@ export class Storage {
     return /^claim:(.+)/.exec(this.#choiceFor(subject) ?? '')?.[1]?.split('/');
   }
 
-  /** A new service may be one that was renamed. */
-  #wasFile({ label }: Member, target: string): boolean {
-    const { running } = this.#context;
-    const own = running.filter((service) => service.label === label);
-    const candidates = own.length > 0 ? own : running.filter(({ owner }) => owner === 'project');
-    return candidates.some(({ mounts }) => mounts.some(({ path, isFile }) => isFile && path === target));
-  }
-
   #exists(claim: string): boolean {
     return Object.hasOwn(this.#context.facts.claims, claim);
   }
 
   #isOfMachine(source: string): boolean {
-    return machinePath.test(source) && isAbsolute(this.#subjectOf(source));
+    return machinePath.test(source) && isAbsolute(this.subjectOf(source));
   }
 
   /** Relative near the project, so that it is the same in another checkout. */
-  #subjectOf(source: string): string {
+  subjectOf(source: string): string {
     const { directory } = this.#context.facts;
     const near = dirname(directory) === '/' ? directory : dirname(directory);
     if (!isWithin(near, source)) return source;
@@ -214,20 +220,20 @@ export class Storage {
 
   /** Whether a directory holds data, as opposed to the project's files. */
   #isClaim(source: string): boolean {
-    const subject = this.#subjectOf(source);
+    const subject = this.subjectOf(source);
     const choice = ownValue(this.#context.choices.mounts, subject);
-    const isChosen = choice !== undefined || this.#exists(uniqueLabel(subject));
+    const isChosen = (choice !== undefined && choice !== 'keep') || this.#exists(uniqueLabel(subject));
     if (choice === 'files' || choice === 'none' || (this.#isOfMachine(source) && !isChosen)) return false;
 
-    const { kind, files, obstacle } = this.#context.facts.readHostPath(source);
+    const found = this.#context.facts.readHostPath(source);
+    const { kind } = found;
     if (kind === 'file') return false;
     if (isChosen) return true;
 
     const isWritten = this.#binds.some((other) => other.source === source && !other.read_only);
     // Docker would create a directory. If a file was meant, the service would start without it.
     const isMissingFile = kind === 'missing' && /.\.(?!d$)[a-z]\w{0,7}$|^\.env/i.test(basename(source));
-    const isEmpty = obstacle === undefined && files.every(isPlaceholder);
-    return isWritten && isEmpty && !isMissingFile;
+    return isWritten && !hasData(found) && !isMissingFile;
   }
 
   /** The mounted directories that hold data and contain this one, or are it, the outermost first. */
@@ -238,33 +244,48 @@ export class Storage {
 
   /** Directories that contain each other share the claim of the outermost. */
   #directoryClaim(member: Member, mount: Mount): Backing {
+    const { facts, report } = this.#context;
     const { source = '' } = mount;
-    const [directory = source] = this.#claimsAround(source);
-    const subject = this.#subjectOf(directory);
-    const { files, obstacle } = this.#context.facts.readHostPath(directory);
-    const hasData = obstacle !== undefined || files.length > 0;
-    const localData = hasData && this.#choiceFor(subject) !== undefined ? 'has files' : undefined;
-    const claim = { name: uniqueLabel(subject), subPath: relative(directory, source), subject, from: directory, localData };
-    const backing = this.#use(member, mount, claim);
-    this.#noteUnsent(mount, subject, backing.claim);
+    const [from = source] = this.#claimsAround(source);
+    const [subject, own] = [this.subjectOf(from), this.subjectOf(source)];
+    const found = facts.readHostPath(from);
+    const localData = found.kind !== 'missing' && this.#choiceFor(subject) !== undefined ? 'has files' : undefined;
+    const backing = this.#use(member, mount, {
+      name: uniqueLabel(subject),
+      subPath: relative(from, source),
+      subject,
+      from,
+      localData,
+    });
+    if (!this.#compared.has(from)) this.#compare(from, backing.claim);
+
+    if (own !== subject && facts.flags.sent.includes(own))
+      report.refuse([], `${flagFor(own, 'send')}: ${own} is part of ${subject}; pass ${flagFor(subject, 'send')}`);
+    if (mount.read_only && facts.readHostPath(source).obstacle === undefined && hasData(facts.readHostPath(source)))
+      report.unsent.add(`the files of ${own}, because ${subject} is a claim. To send them, pass ${flagFor(own, 'files')}`);
     return backing;
   }
 
-  /** The service may write to a claim, so a release sends nothing into it. */
-  #noteUnsent({ source = '', read_only: isReadOnly }: Mount, subject: string, claim: string): void {
-    const { facts, report } = this.#context;
-    const { files, obstacle } = facts.readHostPath(source);
-    if (obstacle === undefined && files.every(isPlaceholder)) return;
-
-    const own = this.#subjectOf(source);
-    const createdMs = ownValue(facts.claims, claim)?.createdMs;
-    const advice = obstacle === undefined ? `pass ${flagFor(own, 'files')}` : 'put them into the image';
-    if (isReadOnly && (obstacle === undefined || createdMs !== undefined))
-      report.unsent.add(`the files of ${own}, because ${subject} is a claim. To send them, ${advice}`);
-    else if (createdMs !== undefined && facts.hasChangedSince(source, createdMs))
-      report.unsent.add(
-        `the files of ${own} that are newer than its claim ${claim}, because a release changes nothing in a claim`,
-      );
+  /** Decides what a directory's claim gets from the directory. */
+  #compare(from: string, claim: string): void {
+    const { facts } = this.#context;
+    this.#compared.add(from);
+    const subject = this.subjectOf(from);
+    const within = this.#binds.filter(({ source = '' }) => isWithin(from, source) && facts.readHostPath(source).kind !== 'file');
+    const writers = within.filter((mount) => !mount.read_only).map(({ service }) => service);
+    const directory = {
+      subject,
+      from,
+      claim,
+      source: facts.readHostPath(from),
+      subPath: this.#chosenClaim(subject)?.slice(1).join('/') ?? '',
+      mounted: [...new Set(within.map(({ source = '' }) => relative(from, source)))].filter((path) => path !== ''),
+      user: commonUser(this.#context, writers),
+    };
+    const copy = this.#exists(claim)
+      ? laterCopy(this.#context, directory)
+      : firstCopy(this.#context, directory, ownValue(facts.flags.mounts, subject) === 'copy');
+    if (copy !== undefined) this.copies.push(copy);
   }
 
   /** A new claim needs consent if the user's machine has data for it. */
@@ -292,6 +313,10 @@ export class Storage {
 
     const choice = ownValue(facts.flags.mounts, subject);
     if (choice === 'files') report.refuse([], `${flagFor(subject, choice)}: only a mounted directory can be sent as files`);
+    if (choice === 'keep') report.refuse([], `${flagFor(subject, choice)}: that is for a mounted file; a claim is always kept`);
+    const isDirectory = isAbsolute(from);
+    if (facts.flags.sent.includes(subject) && !isDirectory)
+      report.refuse([], `${flagFor(subject, 'send')}: only the edits of a mounted file or directory can be sent`);
     if (this.#exists(name)) {
       if (choice === 'copy' && other === claim) report.note(`Not copied: ${subject}, because the claim ${name} exists`);
       return backing;
@@ -302,7 +327,7 @@ export class Storage {
       ask(`${subject} is to use the claim ${name}, which does not exist; name another, or pass ${flagFor(subject, 'empty')}`);
     else if (choice === 'copy' && localData === undefined)
       report.refuse([], `${flagFor(subject, choice)}: this machine has no such data`);
-    else if (choice === 'copy' && other === claim) this.copies.push({ claim: name, from });
+    else if (choice === 'copy' && other === claim && !isDirectory) this.copies.push({ claim: name, from });
     else if (choice === undefined && localData !== undefined)
       ask(
         `${subject} ${localData}, but its claim would start empty; pass ${flagFor(subject, 'copy')} to copy the data, or ${flagFor(subject, 'empty')}`,
@@ -314,9 +339,4 @@ export class Storage {
     this.uses.push({ member, path: mount.target, claim, subPath, subject, isWritable: !mount.read_only, isExternal });
     return { claim, subPath };
   }
-}
-
-/** Such a file only makes Git keep its directory. */
-function isPlaceholder({ path }: HostFile): boolean {
-  return /^\.(git)?(keep|ignore)$/.test(path);
 }

@@ -86,7 +86,7 @@ test('a flag wins over x-flotilla, and a mistake in either is refused', () => {
   );
   assert.match(translated({ web: { 'x-flotilla': { sites: 'a' } } }).refusals, /^services.web.x-flotilla.sites: is no key/);
   assert.match(translated({ web }, { project: { 'x-flotilla': { site: 'a' } } }).refusals, /belongs into a service/);
-  for (const flags of [{ site: ['a.example'] }, { publish: ['5432'] }, { mount: ['data=keep'] }])
+  for (const flags of [{ site: ['a.example'] }, { publish: ['5432'] }, { mount: ['data=save'] }])
     assert.throws(() => parseChoices(flags), /: want /);
 });
 

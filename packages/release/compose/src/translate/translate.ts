@@ -3,6 +3,7 @@ import { defined } from '@flotilla/base';
 import { withField } from '@flotilla/records';
 import { checkAttachedData } from './attached-data.ts';
 import { type Choices, readExtension, withRemembered } from './choices.ts';
+import { type DataCopy, isFirstCopyOfData } from './data-directory.ts';
 import type { Facts, Memory } from './facts.ts';
 import { keptAliases, keptServices } from './kept-services.ts';
 import { checkKeys } from './keys.ts';
@@ -16,10 +17,11 @@ import { placeMembers } from './placement.ts';
 import { needsNoOverlap, portToAwait, sitesOf } from './ports.ts';
 import { checkProtection } from './protection.ts';
 import { closedPorts, ingressOf, loadBalancerOf, publishedPorts } from './publish.ts';
-import { type Problem, Report } from './report.ts';
+import { abridged, type Problem, Report } from './report.ts';
 import { runningServices } from './running.ts';
+import type { Sent } from './sent-files.ts';
 import { checkSharedNetworks } from './shared-networks.ts';
-import { type DataCopy, Storage } from './storage.ts';
+import { Storage } from './storage.ts';
 import { vanishedVariables } from './vanished-variables.ts';
 import { workloadOf } from './workload.ts';
 
@@ -32,6 +34,10 @@ export interface Translation {
   /** Each completes "Not sent:". */
   readonly unsent: readonly string[];
   readonly copies: readonly DataCopy[];
+  /** What `withArchives` must add to the objects: by the label of each service, and then by the name of a volume. */
+  readonly archives: ReadonlyMap<string, ReadonlyMap<string, Sent>>;
+  /** Whether the pods or the copies need what kubelets of 0.10 lack. */
+  readonly needsFileNodes: boolean;
   /** The policies of services outside the release that must admit its new ones. */
   readonly keptPolicies: readonly KubernetesObject[];
 }
@@ -59,7 +65,7 @@ export function translate(project: Project, facts: Facts): Translation {
     const [sites, published] = [sitesOf(context, member), publishedPorts(context, member)];
     return { member, sites, published, mounts: mountsOf(context, storage, member, members) };
   });
-  for (const subject of Object.keys(facts.flags.mounts).filter((one) => !storage.subjects.has(one))) {
+  for (const subject of [...Object.keys(facts.flags.mounts), ...facts.flags.sent].filter((one) => !storage.subjects.has(one))) {
     const kind = members.some(({ image }) => image === undefined) && subject.includes(':') ? 'image' : 'refusal';
     report.add({
       kind,
@@ -113,15 +119,21 @@ export function translate(project: Project, facts: Facts): Translation {
     report.note(
       `Not published: ${abridged(closed)}. Other services reach them; visitors need --site SERVICE=HOST or --publish SERVICE:PORT`,
     );
-  const workers = parts.filter(({ member, mounts }) => !mounts.writesToClaim && needsNoOverlap(context, member));
+  const workers = parts.filter(
+    ({ member, mounts }) => !mounts.writesToClaim && !mounts.writesToFile && needsNoOverlap(context, member),
+  );
   if (workers.length > 0)
     report.note(
       `Stops before it starts again: ${workers.map(({ member }) => member.name).join(', ')}, for lack of a port and of a service that depends on it. ` +
         'If two versions may run at once, set "deploy.update_config.order: start-first"',
     );
+  for (const { member } of parts.filter(({ member, mounts }) => mounts.writesToFile && !mounts.writesToClaim && !member.isJob))
+    if (member.service.deploy?.update_config?.order === undefined)
+      report.note(`Stops before it starts again: ${member.name}, because it has written to a mounted file`);
   for (const { label } of kept.filter(({ policy }) => policy !== undefined))
     report.note(`Opened first: ${label}, which is not in the files, to the new services of its networks`);
-  for (const { claim } of storage.copies) report.note(`Copied first: this machine's data, into the claim ${claim}`);
+  for (const { claim } of storage.copies.filter(isFirstCopyOfData))
+    report.note(`Copied first: this machine's data, into the claim ${claim}`);
 
   return {
     objects: objects.map((object) => withField(object, ['metadata', 'namespace'], facts.namespace)),
@@ -129,6 +141,8 @@ export function translate(project: Project, facts: Facts): Translation {
     notes: report.notes,
     unsent: [...report.unsent],
     copies: storage.copies,
+    archives: new Map(parts.map(({ member, mounts }) => [member.label, mounts.archives])),
+    needsFileNodes: storage.copies.length > 0 || parts.some(({ mounts }) => mounts.forNodes !== undefined),
     keptPolicies: kept.flatMap(({ policy }) => policy ?? []),
   };
 }
@@ -167,7 +181,7 @@ function memoryOf(
   const exists = (claim = '') => Object.hasOwn(facts.claims, claim);
   // `empty` and `copy` are consents to one claim, which then exists. A service that was left out needs its claims again.
   const mounts = Object.entries(choices.mounts).filter(([subject, choice]) =>
-    ['files', 'none'].includes(choice) ? storage.subjects.has(subject) : exists(/^claim:([^/]+)/.exec(choice)?.[1]),
+    ['files', 'keep', 'none'].includes(choice) ? storage.subjects.has(subject) : exists(/^claim:([^/]+)/.exec(choice)?.[1]),
   );
   const former = Object.entries({ ...facts.memory.formerClaims, ...facts.memory.claims }).filter(
     ([place, claim]) => exists(claim) && !Object.hasOwn(project.services, place.replace(/:.*/s, '')),
@@ -184,15 +198,8 @@ function memoryOf(
     ...(consents.ambiguous.length > 0 && { ambiguous: consents.ambiguous }),
     claims: Object.fromEntries(own.map(({ member, path, claim }) => [`${member.name}:${path}`, claim])),
     ...(former.length > 0 && { formerClaims: Object.fromEntries(former) }),
+    ...(storage.sent.readableByAll && { readableByAll: storage.sent.readableByAll }),
     architecture: facts.architecture,
   };
   return manifest('v1', 'ConfigMap', { name: memoryName(facts.application) }, { data: { [memoryKey]: JSON.stringify(memory) } });
-}
-
-/** A range of ports can have thousands. */
-function abridged(items: readonly string[]): string {
-  const shownMax = 20;
-  return items.length > shownMax
-    ? `${items.slice(0, shownMax).join(', ')} and ${items.length - shownMax} more`
-    : items.join(', ');
 }

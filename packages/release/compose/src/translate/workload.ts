@@ -3,6 +3,7 @@
 import {
   type ComposePod,
   type Container,
+  composeFileNames,
   composeNames,
   consoleNames,
   endedNames,
@@ -14,6 +15,7 @@ import {
   probeAnnotation,
   repeatAnnotation,
   secretKeysAnnotation,
+  unwrittenClaimsAnnotation,
   valuedVariablesAnnotation,
 } from '@flotilla/deploy';
 import { backupHooksOf } from './backup-hooks.ts';
@@ -22,11 +24,11 @@ import { healthcheckOf, healthOf, toSeconds } from './health.ts';
 import { limitsAnnotationOf } from './limits.ts';
 import { manifest, secretOf } from './manifest.ts';
 import type { Context, Member } from './member.ts';
-import { claimVolume, type Mounts } from './mounts.ts';
 import { toHostName } from './names.ts';
 import { namesOf, selectorOf } from './network.ts';
 import { prerequisitesOf } from './order.ts';
 import type { Placement } from './placement.ts';
+import { claimVolume, type Mounts } from './pod-volumes.ts';
 import { needsNoOverlap } from './ports.ts';
 import { securityOf } from './security.ts';
 import { valuedVariables } from './vanished-variables.ts';
@@ -55,6 +57,7 @@ export function workloadOf(context: Context, member: Member, parts: Parts): read
   const common = {
     [afterAnnotation]: prerequisitesOf(member, members),
     ...(member.image && { [imageAnnotation]: JSON.stringify(member.image) }),
+    ...(mounts.unwrittenClaims.length > 0 && { [unwrittenClaimsAnnotation]: mounts.unwrittenClaims.join(',') }),
   };
   if (member.isJob) {
     const spec = {
@@ -72,7 +75,9 @@ export function workloadOf(context: Context, member: Member, parts: Parts): read
     return replicas === 0 ? [] : [...secrets, manifest('batch/v1', 'Job', metadata, { spec })];
   }
 
-  const stopsFirst = isExclusive || needsNoOverlap(context, member);
+  // The first write to a mounted file changes only the strategy. Another template would restart the service.
+  const protectsFile = mounts.writesToFile && service.deploy?.update_config?.order === undefined;
+  const stopsFirst = isExclusive || protectsFile || needsNoOverlap(context, member);
   const strategy = stopsFirst ? { type: 'Recreate' } : { type: 'RollingUpdate', rollingUpdate: { maxUnavailable: 0 } };
   const declinesProbe = portToAwait === undefined && healthcheckOf(member) === undefined;
   const metadata = { name: label, annotations: { ...common, ...(declinesProbe && { [probeAnnotation]: 'none' }) } };
@@ -85,13 +90,13 @@ function secretsOf(
   context: Context,
   member: Member,
   { name, data }: Variables,
-  { files, secretKeys }: Mounts,
+  { files, archives, secretKeys }: Mounts,
 ): KubernetesObject[] {
   const valued = valuedVariables(context, member);
   const ofFiles = secretKeys.length > 0 && { [secretKeysAnnotation]: secretKeys.join(',') };
   return [
     ...(data.size > 0 || valued !== undefined ? [secretOf(name, data, { [valuedVariablesAnnotation]: valued ?? '' })] : []),
-    ...(files.size > 0 ? [secretOf(`${member.label}-files`, files, ofFiles)] : []),
+    ...(files.size + archives.size > 0 ? [secretOf(`${member.label}-files`, files, ofFiles)] : []),
   ];
 }
 
@@ -157,11 +162,16 @@ function templateOf(context: Context, member: Member, parts: PodParts): object {
     ...(service.init && { shareProcessNamespace: true }),
     ...(Object.keys(security.pod).length > 0 && { securityContext: security.pod }),
     ...hostNamesOf(context, member, isAlone),
-    nodeSelector: { [composeNames.nodeLabel]: 'true', ...(architecture && { 'kubernetes.io/arch': architecture }) },
+    nodeSelector: {
+      [composeNames.nodeLabel]: 'true',
+      ...(mounts.forNodes && { [composeFileNames.nodeLabel]: 'true' }),
+      ...(architecture && { 'kubernetes.io/arch': architecture }),
+    },
     ...(isAlone && { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [alone] } } }),
   };
   const annotations = {
     [composeNames.podAnnotation]: JSON.stringify(behavior),
+    ...(mounts.forNodes && { [composeFileNames.podAnnotation]: JSON.stringify(mounts.forNodes) }),
     ...limitsAnnotationOf(context, member, mounts),
     ...(staysEnded(member) && { [endedNames.staysEndedAnnotation]: 'true' }),
     ...(resetsEntrypoint(member) && { [consoleNames.noEntrypointAnnotation]: 'true' }),

@@ -1,7 +1,14 @@
 /** What a rollback does to Secrets. An earlier password may have been rotated since, in the database or at a provider. */
 
 import { posix } from 'node:path';
-import { composeNames, type KubernetesObject } from '@flotilla/api';
+import {
+  composeFileNames,
+  composeFilesOf,
+  composeNames,
+  type KubernetesObject,
+  readJson,
+  writtenVersionsOf,
+} from '@flotilla/api';
 import {
   annotationOf,
   containersOf,
@@ -25,6 +32,14 @@ export const secretKeysAnnotation = 'flotilla.local/secret-keys';
 /** On the Secret of a Compose service's environment: the variables that had a value when it was written. */
 export const valuedVariablesAnnotation = 'flotilla.local/variables';
 
+/** What the archives of a Compose service's pod template hold, by the name of their volume. */
+export function archivesOf(template: unknown): ReadonlyMap<string, 'file' | 'directory'> {
+  const { podAnnotation } = composeFileNames;
+  const text = textAt(template, 'metadata', 'annotations', podAnnotation);
+  const { archives = {} } = text === undefined ? {} : composeFilesOf({ metadata: { annotations: { [podAnnotation]: text } } });
+  return new Map(Object.entries(archives));
+}
+
 /**
  * The keys of a Secret that hold a Compose service's mounted files and `configs`, each with its path in the container.
  * @param objects the application's objects, both as they are and as they were
@@ -34,17 +49,28 @@ export function mountedFiles(secretName: string, objects: readonly KubernetesObj
   const secretKeys = versions.flatMap((version) => annotationOf(version, secretKeysAnnotation)?.split(',') ?? []);
 
   const files = objects.flatMap((object) => {
-    const template = fieldAt(object, 'spec', 'template');
+    const template = fieldAt(fieldAt(object, 'spec', 'jobTemplate') ?? object, 'spec', 'template');
     if (textAt(template, 'metadata', 'annotations', composeNames.podAnnotation) === undefined) return [];
 
     const spec = fieldAt(template, 'spec');
     const volume = listAt(spec, 'volumes').find((one) => textAt(one, 'secret', 'secretName') === secretName);
     const mounts = containersOf(spec).flatMap((container) => listAt(container, 'volumeMounts'));
-    return listAt(volume, 'secret', 'items').map((item) => {
+    if (volume === undefined) return [];
+
+    const archives = [...archivesOf(template).keys()].flatMap((name) => {
+      const path =
+        textAt(
+          mounts.find((one) => textAt(one, 'name') === name),
+          'mountPath',
+        ) ?? '';
+      return [name, name + composeFileNames.inlineSuffix].map((key) => [key, path] as const);
+    });
+    const items = listAt(volume, 'secret', 'items').map((item) => {
       const [subPath, ...rest] = textAt(item, 'path')?.split('/') ?? [];
       const mount = mounts.find((one) => textAt(one, 'subPath') === subPath);
       return [textAt(item, 'key') ?? '', posix.join(textAt(mount, 'mountPath') ?? '', ...rest)] as const;
     });
+    return [...archives, ...items];
   });
   return new Map(files.filter(([key, path]) => !secretKeys.includes(key) && !`${path}/`.startsWith(`${composeSecretsPath}/`)));
 }
@@ -73,4 +99,23 @@ export function withCurrentKeys(
 export function changedKeys(now: KubernetesObject | undefined, then: KubernetesObject | undefined): readonly string[] {
   const [a, b] = [recordAt(now, 'data'), recordAt(then, 'data')];
   return Object.keys({ ...a, ...b }).filter((key) => a[key] !== b[key]);
+}
+
+/**
+ * The keys of a Secret whose writable file a service has changed, and which another version of the Secret would replace.
+ * @param claims those of the namespace
+ */
+export function writtenFileKeys(
+  now: KubernetesObject | undefined,
+  then: KubernetesObject | undefined,
+  claims: readonly KubernetesObject[],
+): readonly string[] {
+  const versionIn = (secret: KubernetesObject | undefined, key: string) => {
+    const { value } = readJson(Buffer.from(textAt(secret, 'data', key) ?? '', 'base64').toString());
+    return textAt(value, 'writable', 'version');
+  };
+  const written = claims.flatMap(writtenVersionsOf);
+  return changedKeys(now, then).filter(
+    (key) => written.includes(versionIn(now, key) ?? '') && versionIn(now, key) !== versionIn(then, key),
+  );
 }

@@ -1,5 +1,8 @@
 import type { KubernetesObject } from '@flotilla/api';
-import { containersOf, fieldAt, listAt, type Named, podSpecOf, textAt } from '@flotilla/records';
+import { annotationOf, containersOf, fieldAt, listAt, type Named, podSpecOf, textAt } from '@flotilla/records';
+
+/** On the workload of a Compose service: the claims of its mounted files that nobody has written, separated by commas. */
+export const unwrittenClaimsAnnotation = 'flotilla.local/unwritten-claims';
 
 export interface WritableClaim {
   /** Undefined for a StatefulSet's claim template. */
@@ -13,10 +16,13 @@ export interface WritableClaim {
 /** The claims to which the pods of a workload may write. Ephemeral volumes end with their pod, and do not count. */
 export function writableClaimsOf(named: Pick<Named, 'type'>, object: KubernetesObject | undefined): readonly WritableClaim[] {
   const spec = podSpecOf(named, object);
+  const unwritten = annotationOf(object, unwrittenClaimsAnnotation)?.split(',') ?? [];
   const volumes = listAt(spec, 'volumes').flatMap((volume) => {
     const claimName = textAt(volume, 'persistentVolumeClaim', 'claimName');
     const isReadOnly = fieldAt(volume, 'persistentVolumeClaim', 'readOnly') === true;
-    return claimName === undefined || isReadOnly ? [] : { name: textAt(volume, 'name'), claimName };
+    return claimName === undefined || isReadOnly || unwritten.includes(claimName)
+      ? []
+      : { name: textAt(volume, 'name'), claimName };
   });
   const templates = listAt(object, 'spec', 'volumeClaimTemplates').map((template) => ({
     name: textAt(template, 'metadata', 'name'),

@@ -2,6 +2,7 @@ import {
   backupAnnotations,
   backupScheduleLabel,
   isExcludedFromBackups,
+  isFileClaim,
   type KubernetesObject,
   resourceTypes,
 } from '@flotilla/api';
@@ -32,7 +33,7 @@ export async function checkFirstClaim({ session, warnings, unchecked }: Checks, 
 }
 
 function claimsOf(step: Step): readonly Partial<KubernetesObject>[] {
-  if (kindOf(step) === 'PersistentVolumeClaim') return [step.object];
+  if (kindOf(step) === 'PersistentVolumeClaim') return isFileClaim(step.object) ? [] : [step.object];
   // The cast is safe, because the API has accepted the StatefulSet.
   return kindOf(step) === 'StatefulSet.apps'
     ? (listAt(step.object, 'spec', 'volumeClaimTemplates') as readonly KubernetesObject[])

@@ -1,6 +1,6 @@
 /** Decides which of an application's objects may be removed, when they have left its files or a way back does not have them. */
 
-import { type KubernetesObject, type ResourceNames, resourceTypes } from '@flotilla/api';
+import { isUnwrittenFileClaim, type KubernetesObject, type ResourceNames, resourceTypes } from '@flotilla/api';
 import {
   entryOf,
   findSame,
@@ -99,6 +99,12 @@ export async function sortLeftovers(
   return { removable: removable.sort((a, b) => removalRank(a) - removalRank(b)), protected: kept };
 }
 
+/** Whether it is the claim of a mounted file that no service has written, which therefore holds no data. */
+export function isUnwrittenFile(object: Live): boolean {
+  const spec = { volumeName: textAt(object.live, 'spec', 'volumeName') ?? '' };
+  return kindOf(object) === 'PersistentVolumeClaim' && isUnwrittenFileClaim({ metadata: object.live.metadata, spec });
+}
+
 export function keptNames(objects: readonly Kept[]): readonly Kept[] {
   return objects.map((object) => {
     const { content: _, ...named } = entryOf(object, 'absent');
@@ -116,6 +122,7 @@ function removalRank(named: Live): number {
 }
 
 async function dataReason(session: Session, candidate: Live): Promise<string | undefined> {
+  if (isUnwrittenFile(candidate)) return 'a rollback may need it';
   if (holdsData(candidate)) return 'it holds data';
   if (holdsOtherObjects(candidate)) return 'deleting it would delete other objects';
 

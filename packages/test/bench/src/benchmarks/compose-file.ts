@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { flotilla } from '@flotilla/e2e/harness/cluster.ts';
@@ -14,6 +15,8 @@ import type { Report } from './harness/report.ts';
 import type { Figures } from './harness/rounds.ts';
 
 const timeoutMs = 600_000;
+const mountedFiles = 5_000;
+const mountedFileBytes = 4_096;
 
 interface Options {
   readonly rounds: number;
@@ -32,12 +35,12 @@ export const benchComposeFile: Command = benchmark('compose-file', measure)
   .addHelpText('after', '\nNeeds root, an idle machine, busybox, and Docker with Compose and Buildx.');
 
 /** A database with a volume, a migration that is built, and services with the migration's image. */
-function projectOf(count: number): object {
+function projectOf(count: number, volumes: readonly string[] = []): object {
   const server = {
     command: ['sh', '-c', 'httpd -p 8080; trap exit TERM; sleep 999 & wait'],
     healthcheck: { test: 'nc 127.0.0.1 8080 </dev/null', interval: '1s' },
   };
-  const app = { ...server, image: 'app', depends_on: { migrate: { condition: 'service_completed_successfully' } } };
+  const app = { ...server, image: 'app', volumes, depends_on: { migrate: { condition: 'service_completed_successfully' } } };
   return {
     services: {
       db: { ...server, image: 'localhost/base', volumes: ['data:/data'] },
@@ -90,7 +93,18 @@ async function measure({ rounds, services }: Options, report: Report): Promise<v
       'a new build, s': await seconds(2),
       'no change, s': await seconds(2),
     };
+
+    for (let index = 0; index < mountedFiles; index++) {
+      const directory = join(cwd, 'www', String(index % 50));
+      mkdirSync(directory, { recursive: true });
+      writeFileSync(join(directory, `${index}.html`), randomBytes(mountedFileBytes / 2).toString('hex'));
+    }
+    writeFileSync(join(cwd, 'compose.yaml'), JSON.stringify(projectOf(services, ['./www:/www:ro']), undefined, 2));
+    const withMount = {
+      'a new mount of 5,000 files, s': await seconds(2),
+      'no change with that mount, s': await seconds(2),
+    };
     await sh(down, cwd);
-    return figures;
+    return { ...figures, ...withMount };
   });
 }

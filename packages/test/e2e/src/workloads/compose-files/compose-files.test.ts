@@ -132,18 +132,15 @@ test("Docker's data stops a release until the owner chooses, and a copy has its 
   const flags = ['--mount=kept=copy', '--mount=./state=copy'];
   assert.match((await deploy(directory, ...flags)).stderr, /stop its containers first: docker stop moved-db-1$/m);
 
-  // Without the image of its pod, the copy fails after it has created the claims. They must not count as the data.
+  // Without a node for its pod, the copy fails after it has created the claims. They must not count as the data.
   await docker(directory, 'compose', 'stop');
-  assert.match(
-    (await deploy(directory, ...flags, '--timeout=3s')).stderr,
-    /the pod that copies the data|needs the image busybox/,
-  );
+  await cluster.kubectl(['cordon', '--selector=flotilla.local/compose']);
+  assert.match((await deploy(directory, ...flags, '--timeout=3s')).stderr, /the pod that copies the data/);
+  await cluster.kubectl(['uncordon', '--selector=flotilla.local/compose']);
   assert.match((await deploy(directory)).stderr, /its claim would start empty/);
 
-  await docker(directory, 'tag', plainImage, 'busybox:1.37');
-  await output(flotilla, ['image', 'load', '--state-dir', cluster.stateDir, 'busybox:1.37'], { env: engine.env });
   // A killed copy leaves its container and its pod.
-  await cluster.kubectl(['run', 'flotilla-copy', '-n', 'moved', '--image=busybox:1.37', '--', 'true']);
+  await cluster.kubectl(['run', 'flotilla-copy', '-n', 'moved', '--image=flotilla/pause']);
   await docker(directory, 'create', '--label=flotilla.local/copy-for=moved/moved', plainImage, 'true');
   assert.match(await released(directory, ...flags), /has the data of .*state: 1 file with 5 bytes/);
   assert.equal(await docker(directory, 'ps', '--all', '--quiet', '--filter=label=flotilla.local/copy-for'), '');
