@@ -1,14 +1,7 @@
 /** What a rollback does to Secrets. An earlier password may have been rotated since, in the database or at a provider. */
 
 import { posix } from 'node:path';
-import {
-  composeFileNames,
-  composeFilesOf,
-  composeNames,
-  type KubernetesObject,
-  readJson,
-  writtenVersionsOf,
-} from '@flotilla/api';
+import { composeFileNames, composeFilesOf, type KubernetesObject, readJson, writtenVersionsOf } from '@flotilla/api';
 import {
   annotationOf,
   containersOf,
@@ -22,6 +15,7 @@ import {
 } from '@flotilla/records';
 import { setKeysAnnotation } from '../record/set-marks.ts';
 import { checksumKeyAnnotation } from './checksums.ts';
+import { composeTemplateOf } from './compose-service.ts';
 import type { Wanted } from './step.ts';
 
 /** Where a service has Compose's `secrets`, unless it states another place. */
@@ -49,9 +43,7 @@ export function mountedFiles(secretName: string, objects: readonly KubernetesObj
   const secretKeys = versions.flatMap((version) => annotationOf(version, secretKeysAnnotation)?.split(',') ?? []);
 
   const files = objects.flatMap((object) => {
-    const template = fieldAt(fieldAt(object, 'spec', 'jobTemplate') ?? object, 'spec', 'template');
-    if (textAt(template, 'metadata', 'annotations', composeNames.podAnnotation) === undefined) return [];
-
+    const template = composeTemplateOf(object);
     const spec = fieldAt(template, 'spec');
     const volume = listAt(spec, 'volumes').find((one) => textAt(one, 'secret', 'secretName') === secretName);
     const mounts = containersOf(spec).flatMap((container) => listAt(container, 'volumeMounts'));

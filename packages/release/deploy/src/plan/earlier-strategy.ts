@@ -1,5 +1,5 @@
-import { composeNames } from '@flotilla/api';
 import { fieldAt, kindOf, textAt, withField } from '@flotilla/records';
+import { composeTemplateOf } from './compose-service.ts';
 import type { Step } from './step.ts';
 
 /**
@@ -10,9 +10,7 @@ import type { Step } from './step.ts';
 export function withEarlierStrategy(step: Step): Step | undefined {
   if (step.action !== 'update' || kindOf(step) !== 'Deployment.apps' || !step.changesTemplate) return undefined;
 
-  const template = fieldAt(step.live, 'spec', 'template');
-  const isService = textAt(template, 'metadata', 'labels', composeNames.serviceLabel) !== undefined;
-  const isAlone = isService && fieldAt(template, 'spec', 'affinity', 'podAntiAffinity') !== undefined;
+  const isAlone = fieldAt(composeTemplateOf(step.live), 'spec', 'affinity', 'podAntiAffinity') !== undefined;
   const [now, next] = [step.live, step.result].map((object) => textAt(object, 'spec', 'strategy', 'type'));
   if (!isAlone || now !== 'Recreate' || next === now) return undefined;
   return { ...step, object: withField(step.object, ['spec', 'strategy'], { type: now }) };

@@ -1,7 +1,8 @@
-import { composeNames, resourceTypes } from '@flotilla/api';
+import { resourceTypes } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
-import { fieldAt, isWorkload, kindOf, type Live, listLive, type Named, type Session, textAt } from '@flotilla/records';
+import { fieldAt, isWorkload, kindOf, type Live, listLive, type Named, type Session } from '@flotilla/records';
 import { isClaimOf, writableClaimsOf } from './claims.ts';
+import { composeTemplateOf } from './compose-service.ts';
 import type { Step } from './step.ts';
 
 /**
@@ -16,8 +17,8 @@ export async function refuseReplacedClaims(session: Session, steps: readonly Ste
     );
   const wanted = steps.flatMap((step) => claimsOf(step, step.object));
   // The translation of a Compose project has asked about the claims of its services.
-  const isProject = steps.some(({ object }) => isComposeService(object));
-  const earlier = [...steps, ...leaving].filter(({ live }) => !isProject || !isComposeService(live));
+  const isProject = steps.some(({ object }) => composeTemplateOf(object) !== undefined);
+  const earlier = [...steps, ...leaving].filter(({ live }) => !isProject || composeTemplateOf(live) === undefined);
   const dropped = earlier.flatMap((one) => claimsOf(one, one.live)).filter((claim) => !wanted.includes(claim));
   if (dropped.length === 0) return;
 
@@ -42,8 +43,4 @@ export async function refuseReplacedClaims(session: Session, steps: readonly Ste
     `nothing was changed, because the application would stop using its data in ${[...new Set(dropped)].join(', ')}, and start empty in ${used.join(', ')}. ` +
       `If that is the same data, ${same}. Otherwise pass --new-claims`,
   );
-}
-
-function isComposeService(workload: unknown): boolean {
-  return textAt(workload, 'spec', 'template', 'metadata', 'labels', composeNames.serviceLabel) !== undefined;
 }
