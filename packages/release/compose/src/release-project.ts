@@ -4,6 +4,7 @@ import { ConfigError, shellWords } from '@flotilla/base';
 import { type ReleaseOptions, releaseWithLock, withSession } from '@flotilla/deploy';
 import { type Answer, clusterImages, imagePlanner, imageReferences } from '@flotilla/release-images';
 import { failureDetail, ProgramError } from '@flotilla/system';
+import { hashFiles } from './project/archive-packer.ts';
 import { type ClusterFacts, readClusterFacts } from './project/cluster-facts.ts';
 import { copyData } from './project/copy-data.ts';
 import { readHostPath } from './project/host-paths.ts';
@@ -12,7 +13,7 @@ import { findLocalVolumes } from './project/local-volumes.ts';
 import { packArchives } from './project/mounted-archives.ts';
 import { objectsText } from './project/print-objects.ts';
 import { refuseProblems } from './project/problems.ts';
-import { describeImages, obtainImages } from './project/project-images.ts';
+import { describeImages, obtainImages, searchImages } from './project/project-images.ts';
 import type { LoadedProject } from './project/read-project.ts';
 import { unreadOverride } from './project/unread-override.ts';
 import type { Choices } from './translate/choices.ts';
@@ -40,19 +41,21 @@ export async function releaseProject(loaded: LoadedProject, options: ProjectOpti
   const { project, files } = loaded;
   // Files are listed later than this, so no edit after it can count as sent.
   const listedMs = options.client.clock.wallMs();
+  // Each of these waits for a program or the API.
+  const searching = searchImages(project, options);
+  searching.catch(() => {}); // It is awaited below, unless another error comes first.
   const { notes, ...local } = await localFacts(loaded, options);
   const early = await withClusterFacts(project, local, options);
 
   // A build takes minutes, so whatever is wrong without the images comes first.
   const draft = translate(project, early.facts);
-  if (!options.isDryRun)
-    refuseProblems(
-      draft.problems.filter(({ kind }) => kind !== 'image'),
-      files,
-    );
-  if (draft.needsFileNodes && !early.mayMountFiles && !options.isDryRun)
-    throw new ConfigError('no node can provide mounted files, which needs Flotilla 0.11 or newer; upgrade the cluster');
-  const images = await obtainImages(loaded, early.request);
+  const certain = draft.problems.filter(({ kind }) => kind !== 'image');
+  if (!options.isDryRun) refuseProblems(certain, files);
+  const sent = [...draft.archives.values()].flatMap((own) => [...own.values()]);
+  const [images] = await Promise.all([
+    searching.then((found) => obtainImages(loaded, found, early.request)),
+    hashFiles(sent, options.signal),
+  ]);
 
   return withSession(options, [local.namespace], async (session) => {
     // Another release may have come in between, whose flags and images this one must not undo.
@@ -89,7 +92,7 @@ export async function releaseProject(loaded: LoadedProject, options: ProjectOpti
       manifests: objects.map((object) => ({ object, source: files[0]?.path ?? '' })),
       notes: allNotes,
       unsent: translation.unsent,
-      planImages: imagePlanner(imageAnswers(project, objects, prepared.builds, options.answers)),
+      planImages: imagePlanner(imageAnswers(project, objects, prepared.builds, options.answers), images),
       async prepare(signal) {
         await archives.upload(signal);
         await joinNetworks(current.joining, { client, signal }, options.print);
@@ -174,7 +177,7 @@ async function localFacts(
 }
 
 async function withClusterFacts(project: Project, local: LocalFacts, { client, signal, isDryRun, answers }: ProjectOptions) {
-  const [{ mayRunServices, mayMountFiles, hidden, ...cluster }, catalog] = await Promise.all([
+  const [{ mayRunServices, hidden, ...cluster }, catalog] = await Promise.all([
     readClusterFacts(client, local.namespace, local.application, signal),
     clusterImages(client, signal).catalog(),
   ]);
@@ -191,5 +194,5 @@ async function withClusterFacts(project: Project, local: LocalFacts, { client, s
   notes.push(...joining.notes);
   const facts: Facts = { ...local, ...cluster, architecture, peers: joining.peers };
   const running = runningServices(facts).flatMap(({ image }) => image ?? []);
-  return { facts, notes, joining, mayMountFiles, request: { isDryRun, architecture, running, catalog, answers, signal } };
+  return { facts, notes, joining, request: { isDryRun, architecture, running, catalog, answers, signal } };
 }

@@ -348,3 +348,17 @@ test("a container's summary names the sources of its variables and mounts", () =
     'Liveness probe': [],
   });
 });
+
+test('a pending claim is a problem, unless it is for a mounted file that nobody has written', () => {
+  const problem = (annotations: Record<string, string>) =>
+    problemOf('persistentvolumeclaims', [{ name: 'Status' } as never], {
+      cells: ['Pending'],
+      object: { metadata: { name: 'a', uid: 'a', annotations } },
+    });
+  const file = { 'flotilla.local/mounted-file': './a' };
+  assert.deepEqual([{}, file, { ...file, 'flotilla.local/written-versions': 'v1' }].map(problem), [
+    'Pending',
+    undefined,
+    'Pending',
+  ]);
+});

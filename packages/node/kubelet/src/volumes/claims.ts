@@ -176,10 +176,9 @@ export class ClaimedVolumes {
     return claim;
   }
 
-  async #volume({
-    metadata: { namespace = '', name, uid },
-    spec: { volumeName = '' },
-  }: PersistentVolumeClaim): Promise<SourcedVolume> {
+  async #volume(claim: PersistentVolumeClaim): Promise<SourcedVolume> {
+    const { namespace = '', name, uid } = claim.metadata;
+    const { volumeName = '' } = claim.spec;
     const volume = await orMissing(this.#resources.volumes.get(volumeName), `persistentvolume "${volumeName}" not found`);
     const { metadata, spec = {} } = volume;
     if (spec.claimRef?.uid !== uid) throw new VolumeError(`PV ${volumeName} is not bound to claim ${name}`);
@@ -208,12 +207,13 @@ export class ClaimedVolumes {
     const isProvisioned = metadata.annotations?.[volumeAnnotations.provisionedBy] === localProvisioner && pathExists(path);
     const local = isProvisioned ? { ...spec.local, path } : spec.local;
     const sources = { ...(hostPath && { hostPath }), ...(local && { local }), ...(nfs && { nfs }) };
-    // A provisioned directory has a unique name, so its presence proves that this is the right node.
+    // A provisioned directory has a unique name, so its presence proves that this is the right node. But any node
+    // may have had a copy of a mounted file there.
     if (Object.keys(sources).length > 0)
       return {
         ...common,
         ...sources,
-        ...(!isProvisioned && affinity),
+        ...((!isProvisioned || isFileClaim(claim)) && affinity),
         ...(mountOptions && { mountOptions }),
         ...(isBlock && { isBlock }),
       };

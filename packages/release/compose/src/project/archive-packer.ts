@@ -20,10 +20,14 @@ import { tarOf } from './tar-of.ts';
 
 /** All share one repository, of which the catalog keeps only a few unused entries. */
 const repository = 'flotilla.local/mounted-files';
-/** The mean size of a part, which is what an edit of one file uploads. The catalog lists each part of each kept release. */
-const partBytes = 32 * 2 ** 20;
+/** An edit of one file uploads its part. The catalog lists each part of each kept release, so a larger archive has larger parts. */
+const partBytesMin = 4 * 2 ** 20;
+const meanPartsMax = 32;
 /** At most what an entry adds to an archive besides its content, unless its name is very long. */
 const entryBytes = 4_096;
+
+/** How much is read in one turn of the event loop. */
+const turnBytes = 4 * 2 ** 20;
 
 export interface PackerOptions {
   /** What the namespace has. */
@@ -55,7 +59,7 @@ export class ArchivePacker {
   /** @param roomBytes how much its service's Secret can still hold */
   async pack(sent: Sent, roomBytes: number): Promise<StoredFiles> {
     if (sent.kept !== undefined) return sent.kept;
-    await withProgress(() => `Reading ${sent.subject}`, this.#hash(sent));
+    await hashFiles([sent], this.#options.signal);
     const id = idOf(sent);
     const common = { id, ...(sent.writable && { writable: sent.writable }) };
 
@@ -66,18 +70,6 @@ export class ArchivePacker {
     if (inline !== undefined && Buffer.byteLength(inline, 'base64') <= roomBytes) return { description: common, inline };
 
     return { description: { ...common, ...(await this.#packLarge(sent)) }, inline: undefined };
-  }
-
-  /** The lock of the release must be renewed meanwhile. */
-  async #hash({ source, entries }: Selection): Promise<void> {
-    let pending = 0;
-    for (const entry of entries.filter(({ size }) => size > 0)) {
-      source.hashOf(entry);
-      pending += entry.size + entryBytes;
-      if (pending < partBytes) continue;
-      pending = 0;
-      await setImmediate(undefined, { signal: this.#options.signal });
-    }
   }
 
   async #packLarge({ subject, source, entries }: Sent): Promise<Pick<FileArchive, 'image' | 'parts'>> {
@@ -141,6 +133,20 @@ export class ArchivePacker {
   }
 }
 
+/** Reads the files once, and lets other work go on meanwhile, such as a build or the renewal of the release's lock. */
+export async function hashFiles(all: readonly Sent[], signal: AbortSignal): Promise<void> {
+  const hash = async ({ source, entries }: Sent) => {
+    let pending = turnBytes;
+    for (const entry of entries.filter(({ size }) => size > 0)) {
+      if (pending >= turnBytes) await setImmediate(undefined, { signal });
+      pending = (pending % turnBytes) + entry.size + entryBytes;
+      source.hashOf(entry);
+    }
+  };
+  for (const sent of all.filter(({ kept }) => kept === undefined))
+    await withProgress(() => `Reading ${sent.subject}`, hash(sent));
+}
+
 const readPart = (path: string): AsyncIterable<Buffer> => createReadStream(path, { highWaterMark: 2 ** 20 });
 const weightOf = (entries: readonly HostEntry[]): number => bytesOf(entries) + entries.length * entryBytes;
 
@@ -149,8 +155,9 @@ async function* withEnd(selection: Selection, onRead?: (bytes: number) => void):
   yield tarEnd;
 }
 
-/** Whether a part ends after an entry depends on that entry alone, so an edit, a new file or a deletion leaves the other parts alone. */
+/** Until the total doubles, whether a part ends after an entry depends on that entry alone. So an edit leaves the other parts alone. */
 function splitEntries(entries: readonly HostEntry[]): readonly (readonly HostEntry[])[] {
+  const partBytes = Math.max(partBytesMin, 2 ** Math.ceil(Math.log2(weightOf(entries) / meanPartsMax)));
   const runs: HostEntry[][] = [[]];
   for (const entry of entries) {
     runs.at(-1)?.push(entry);

@@ -21,13 +21,12 @@ import type { Facts as ComposeFacts, Memory as ComposeMemory } from '../translat
 import { memoryKey, memoryName } from '../translate/translate.ts';
 import { isUnfinishedCopy, sentAtAnnotation } from './copy-data.ts';
 
-export interface ClusterFacts extends Pick<ComposeFacts, 'memory' | 'live' | 'claims' | 'issuesCertificates' | 'architecture'> {
+export interface ClusterFacts
+  extends Pick<ComposeFacts, 'memory' | 'live' | 'claims' | 'issuesCertificates' | 'architecture' | 'fileNodes'> {
   /** The kinds that the user may not list, and that `live` therefore lacks. */
   readonly hidden: readonly string[];
   /** False only if the nodes could be listed, and none has what a Compose service needs. */
   readonly mayRunServices: boolean;
-  /** The same for a service with mounted files. */
-  readonly mayMountFiles: boolean;
 }
 
 /** @throws ConfigError if the user may not use the namespace */
@@ -93,7 +92,7 @@ export async function readClusterFacts(
     issuesCertificates,
     architecture: chooseArchitecture(able ?? [], memory.architecture),
     mayRunServices: able?.length !== 0,
-    mayMountFiles: able?.some(({ metadata }) => metadata.labels?.[composeFileNames.nodeLabel] === 'true') ?? true,
+    fileNodes: able?.flatMap(({ metadata: { name, labels } }) => (labels?.[composeFileNames.nodeLabel] === 'true' && name) || []),
   };
 }
 

@@ -25,16 +25,21 @@ export class ComposeProgram {
     this.#command = command;
   }
 
-  /** @throws ConfigError if it is not installed */
-  static async find(flags: readonly string[]): Promise<ComposeProgram> {
+  /**
+   * @param read runs while the program's version is checked, and is ignored if that is too old
+   * @throws ConfigError if it is not installed
+   */
+  static async use<T>(flags: readonly string[], read: (compose: ComposeProgram) => Promise<T>): Promise<T> {
     let found = 'it is not installed';
     for (const program of programs) {
+      const reading = read(new ComposeProgram([...program, ...flags]));
+      reading.catch(() => {});
       const output = await runProgram([...program, 'version', '--short']).catch((error: unknown) => {
         if (!(error instanceof ProgramError)) throw error;
       });
       const version = output?.stdout.trim().replace(/^v/, '');
       if (version === undefined) continue;
-      if (version.localeCompare(oldestVersion, 'en', { numeric: true }) >= 0) return new ComposeProgram([...program, ...flags]);
+      if (version.localeCompare(oldestVersion, 'en', { numeric: true }) >= 0) return reading;
       found = `"${program.join(' ')}" is ${version}`;
     }
     throw new ConfigError(

@@ -5,13 +5,14 @@ import { text } from 'node:stream/consumers';
 import {
   composeFileNames,
   ignoreNotFound,
+  isFileClaim,
   isUnwrittenFileClaim,
   type KubernetesObject,
   type PodSpec,
   type ResourceNames,
   resourceTypes,
 } from '@flotilla/api';
-import { ConfigError, defined, errorMessage, mebibytesText, NotYet, ProgressDeadline, waitFor } from '@flotilla/base';
+import { ConfigError, errorMessage, mebibytesText, NotYet, ProgressDeadline, waitFor } from '@flotilla/base';
 import { execInPod } from '@flotilla/client';
 import { type SessionOptions, unfinishedCopyAnnotation } from '@flotilla/deploy';
 import { tarEnd } from '@flotilla/images';
@@ -86,17 +87,20 @@ export async function copyData(copying: Copying): Promise<void> {
     if (due.length === 0) continue;
     for (const copy of due) pending.delete(copy);
 
-    for (const { claim: name } of due.filter(({ into }) => into === undefined)) {
-      const claim = defined(
-        claims.find(({ metadata }) => metadata.name === name),
-        `claim ${name}`,
-      );
-      const metadata = { ...claim.metadata, annotations };
-      await client.resource<KubernetesObject>(claimType).create({ ...claim, metadata }, { signal });
-      existing.add(name);
+    // The claims that get no copy must have the same node, which may in turn decide that of another service's copy.
+    const missing = claims.filter(
+      (claim) => own.includes(claim.metadata.name ?? '') && !existing.has(claim.metadata.name ?? '') && !isFileClaim(claim),
+    );
+    for (const claim of missing) {
+      const created = await client
+        .resource<KubernetesObject>(claimType)
+        .create({ ...claim, metadata: { ...claim.metadata, annotations } }, { signal });
+      existing.add(created.metadata.name);
     }
     const mounted = [...new Set(own)].filter((name) => existing.has(name) && !unwritten.includes(name));
     await copyInOnePod(copying, spec, mounted, due);
+    for (const { name = '' } of missing.map(({ metadata }) => metadata))
+      if (!due.some(({ claim }) => claim === name)) await annotate(copying, name, {});
   }
 }
 
@@ -149,7 +153,7 @@ function directoryOf({ copies }: Copying, copy: DataCopy): string {
 }
 
 async function copyOne(copying: Copying, copy: DataCopy): Promise<void> {
-  const { client, signal, namespace, listedMs, print } = copying;
+  const { signal, listedMs, print } = copying;
   const { claim, from, into } = copy;
   const sent = { files: 0, bytes: 0 };
   const unpacking = unpack(copying, copy, tallyArchive(archiveOf(copying, copy), sent), sent);
@@ -161,13 +165,19 @@ async function copyOne(copying: Copying, copy: DataCopy): Promise<void> {
   });
 
   // The time is that of one directory, so a claim that several share keeps its own.
-  const annotations = {
-    [unfinishedCopyAnnotation]: null,
-    ...(!into && { [sentAtAnnotation]: new Date(listedMs).toISOString() }),
-  };
-  await client.resource(claimType).patch(claim, { metadata: { annotations } }, { namespace, signal, type: 'merge' });
+  await annotate(copying, claim, into ? {} : { [sentAtAnnotation]: new Date(listedMs).toISOString() });
   if (into !== undefined) print(`persistentvolumeclaim/${claim} has the edits of ${from}: ${tallyText(sent)}`);
   else if (isFirstCopyOfData(copy)) print(`persistentvolumeclaim/${claim} has the data of ${from}: ${tallyText(sent)}`);
+}
+
+/** Also marks the claim as complete. */
+async function annotate(
+  { client, signal, namespace }: Copying,
+  claim: string,
+  added: Readonly<Record<string, string>>,
+): Promise<void> {
+  const annotations = { ...added, [unfinishedCopyAnnotation]: null };
+  await client.resource(claimType).patch(claim, { metadata: { annotations } }, { namespace, signal, type: 'merge' });
 }
 
 async function* archiveOf(copying: Copying, { from, selection }: DataCopy): AsyncGenerator<Buffer> {

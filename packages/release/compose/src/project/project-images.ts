@@ -64,21 +64,33 @@ function servicesOf(project: Project, { running, answers }: Request) {
 }
 
 /**
- * Builds and pulls, except in a dry run.
- * @returns the local engine's images, by reference
+ * @returns Docker's images of the project, by reference
  * @throws ConfigError
  */
-export async function obtainImages({ compose, project }: LoadedProject, request: Request): Promise<LocalImages> {
-  const { isDryRun, architecture, signal } = request;
-  const { services, references, builds } = servicesOf(project, request);
-  const search = async () => {
-    const { found, failures } = await findLocalImages(references, { signal, programs: ['docker'] });
-    if (failures.length > 0 && !isDryRun)
-      throw new ConfigError(`a Compose file needs a running Docker engine (${failures[0]}); start it`);
-    return new Map([...found].flatMap(([reference, [image]]) => (image === undefined ? [] : [[reference, image] as const])));
-  };
+export async function searchImages(
+  project: Project,
+  { isDryRun, signal }: Pick<Request, 'isDryRun' | 'signal'>,
+): Promise<LocalImages> {
+  const references = new Set(Object.keys(project.services).map((name) => imageNameOf(project, name)));
+  const { found, failures } = await findLocalImages([...references], { signal, programs: ['docker'] });
+  if (failures.length > 0 && !isDryRun)
+    throw new ConfigError(`a Compose file needs a running Docker engine (${failures[0]}); start it`);
+  return new Map([...found].flatMap(([reference, [image]]) => (image === undefined ? [] : [[reference, image] as const])));
+}
 
-  const local = await search();
+/**
+ * Builds and pulls, except in a dry run.
+ * @param local the result of `searchImages`
+ * @returns the same afterwards
+ * @throws ConfigError
+ */
+export async function obtainImages(
+  { compose, project }: LoadedProject,
+  local: LocalImages,
+  request: Request,
+): Promise<LocalImages> {
+  const { isDryRun, architecture, signal } = request;
+  const { services, builds } = servicesOf(project, request);
   const built = services.filter(({ isBuilt }) => isBuilt);
   const pulled = services.filter(
     ({ reference, earlier, policy }) =>
@@ -89,7 +101,7 @@ export async function obtainImages({ compose, project }: LoadedProject, request:
   const namesOf = (some: typeof services) => some.map(({ name }) => name);
   if (pulled.length > 0) await compose.run('pull', namesOf(pulled), signal);
   if (built.length > 0) await compose.run('build', namesOf(built), signal, platformOverride(project, architecture));
-  return search();
+  return searchImages(project, request);
 }
 
 /**

@@ -7,8 +7,8 @@ import { type TestContext, test } from 'node:test';
 import { directoryWith } from '@flotilla/deploy/testing';
 import { findProgram, program, releaseRun, requires } from '@flotilla/testing';
 import type { ImageFacts } from '../translate/facts.ts';
-import { describeImages, obtainImages } from './project-images.ts';
-import { readProject } from './read-project.ts';
+import { describeImages, obtainImages, searchImages } from './project-images.ts';
+import { type LoadedProject, readProject } from './read-project.ts';
 
 /** An engine whose images are files. Its Compose is the real one, except that `pull` and `build` only copy a prepared image. */
 const docker = `#!/bin/sh
@@ -20,8 +20,14 @@ case "$*" in
   "compose "*) shift; exec ./real-compose "$@" ;;
 esac`;
 
-async function prepareImages(...[loaded, request]: Parameters<typeof obtainImages>) {
-  return describeImages(loaded.project, await obtainImages(loaded, request), request);
+type Request = Parameters<typeof obtainImages>[2];
+
+async function obtain(loaded: LoadedProject, request: Request) {
+  return obtainImages(loaded, await searchImages(loaded.project, request), request);
+}
+
+async function prepareImages(loaded: LoadedProject, request: Request) {
+  return describeImages(loaded.project, await obtain(loaded, request), request);
 }
 
 function useProject(t: TestContext, files: Readonly<Record<string, string>>, compose = 'docker-compose') {
@@ -154,7 +160,7 @@ test('each service is built for one platform', requires(program('docker-compose'
   stated: { build: { context: ., platforms: [linux/amd64, linux/arm64] }, platform: linux/amd64 }`;
   const { directory, read } = useProject(t, { 'compose.yaml': services, 'next-shop-both': '[]' });
   const request = { architecture: 'arm64', running: [], catalog: undefined, answers: new Map(), signal: t.signal };
-  await obtainImages(await read(), { ...request, isDryRun: false });
+  await obtain(await read(), { ...request, isDryRun: false });
 
   const { project } = await read({ filename: ['compose.yaml', 'override.yaml'].map((name) => join(directory, name)) });
   assert.deepEqual(

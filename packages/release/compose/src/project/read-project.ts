@@ -37,15 +37,24 @@ export interface LoadedProject {
 /** @throws ConfigError */
 export async function readProject({ filename, app, profile = [], variables = [] }: ProjectFlags): Promise<LoadedProject> {
   const files = filename.map((path) => ({ path, text: readText(path) }));
-  const compose = await ComposeProgram.find([
+  const flags = [
     ...filename.map((path) => `--file=${path}`),
     ...profile.map((name) => `--profile=${name}`),
     ...variables.map((path) => `--env-file=${path}`),
     ...(app === undefined ? [] : [`--project-name=${app}`]),
-  ]);
+  ];
 
-  const [json, yaml, written] = await Promise.all([compose.config('json'), compose.config('yaml'), readWritten(compose, files)]);
-  const project = withExtensions(parseProject(json.stdout), yaml.stdout);
+  // Each run of Compose takes a tenth of a second or more.
+  const mayHaveExtensions = files.some(({ text }) => /x-flotilla|include|extends/.test(text));
+  const [compose, json, yaml, written] = await ComposeProgram.use(flags, (program) =>
+    Promise.all([
+      program,
+      program.config('json'),
+      mayHaveExtensions ? program.config('yaml') : undefined,
+      readWritten(program, files),
+    ]),
+  );
+  const project = withExtensions(parseProject(json.stdout), yaml?.stdout ?? '');
   if (Object.keys(project.services).length === 0)
     throw new ConfigError(`${filename.join(', ')} has no service that is turned on; add one, or pass --profile`);
 

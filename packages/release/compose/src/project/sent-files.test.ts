@@ -100,7 +100,7 @@ test('a written file is not left behind by a new name, by :ro, or by a removal o
 
   const again = (...mount: string[]) =>
     release(t, web(bind('a.db')), { 'a.db': '' }, { ...afterWrite(first, ...mount), live: [], after: { ...first, objects: [] } });
-  assert.match((await again()).refusals, /changed that file too/);
+  assert.match((await again()).refusals, /is also in the claim .*, as a service has changed it/);
   assert.equal(versionOf(await again('./a.db=keep')), versionOf(first));
 });
 
@@ -124,12 +124,26 @@ test('files keep their owners and modes, but from a Mac the service can always r
   ]);
 });
 
+test('from a Mac, a service whose user has a name can write to its file', async (t) => {
+  const access = async (service: object) =>
+    accessOf(await release(t, { web: { ...web(bind('f')).web, ...service } }, { f: 'x' }, { userId: undefined }));
+  assert.deepEqual([await access({ user: 'node' }), await access({})], [['/ 0 666'], ['/ 0 644']]);
+});
+
+test('a service whose data is on a node of 0.10 is not stopped for mounts that this node cannot provide', async (t) => {
+  const services = web(bind('f', '/f', readOnly), { type: 'volume', source: 'data', target: '/data' });
+  const refusals = async (fileNodes?: readonly string[]) =>
+    (await release(t, services, { f: 'x' }, { fileNodes, claims: { data: { size: '1Gi', node: 'a' } } })).refusals;
+  assert.match(await refusals(['b']), /its data is on a; upgrade that node/);
+  assert.deepEqual([await refusals(['a', 'b']), await refusals()], ['', '']);
+});
+
 test('what a site could read under 0.10 stays readable, until the owner sends the modes', async (t) => {
   const [services, files] = [web(bind('key', '/key', readOnly)), { key: { '': { text: 'k', mode: 0o600 } } }];
   const current = translated(web());
   const spec = {
     containers: [{ volumeMounts: [{ name: 'files', mountPath: '/key' }] }],
-    volumes: [{ name: 'files', secret: {} }],
+    volumes: [{ name: 'files', secret: { secretName: 'web-files' } }],
   };
   const objects = current.objects.map((one) =>
     one.kind === 'Deployment' ? withField(one, ['spec', 'template', 'spec'], spec) : one,

@@ -132,5 +132,7 @@ export interface Facts {
   readonly architecture: string | undefined;
   /** The claims of the namespace. */
   readonly claims: Readonly<Record<string, ClaimFacts>>;
+  /** The nodes that can provide mounted files, if the user may list them. Those of 0.10 cannot. */
+  readonly fileNodes?: readonly string[] | undefined;
   readonly issuesCertificates: boolean;
 }

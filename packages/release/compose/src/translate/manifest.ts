@@ -12,8 +12,8 @@ export function manifest(
 export function secretOf(
   name: string,
   values: ReadonlyMap<string, string | Uint8Array>,
-  annotations: Readonly<Record<string, string>> | false,
+  annotations: Readonly<Record<string, string>>,
 ): KubernetesObject {
   const data = Object.fromEntries([...values].map(([key, value]) => [key, Buffer.from(value).toString('base64')]));
-  return manifest('v1', 'Secret', { name, ...(annotations && { annotations }) }, values.size > 0 ? { data } : {});
+  return manifest('v1', 'Secret', { name, annotations }, values.size > 0 ? { data } : {});
 }

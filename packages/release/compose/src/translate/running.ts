@@ -11,8 +11,8 @@ interface RunningMount {
   readonly subPath: string;
   /** Whether it is a single file that a release has sent. */
   readonly isFile: boolean;
-  /** Whether its files are items of a Secret, and not an archive. */
-  readonly isInSecret: boolean;
+  /** The Secret whose items its files are, unless they are in an archive. */
+  readonly secret: string | undefined;
   /** The claim of a writable file. `claim` is then undefined. */
   readonly fileClaim: string | undefined;
 }
@@ -74,7 +74,7 @@ function mountsOf(template: unknown): readonly RunningMount[] {
       path: textAt(mount, 'mountPath') ?? '',
       claim: archive === undefined ? claim : undefined,
       fileClaim: archive === undefined ? undefined : claim,
-      isInSecret: fieldAt(volume, 'secret') !== undefined,
+      secret: textAt(volume, 'secret', 'secretName'),
       subPath,
       isFile: archive === 'file' || listAt(volume, 'secret', 'items').some((item) => textAt(item, 'path') === subPath),
     };

@@ -2,14 +2,18 @@
 
 import { composeFileNames, type FileArchive, isRecord, type KubernetesObject, readJson } from '@flotilla/api';
 import { mebibytesText } from '@flotilla/base';
-import { recordAt } from '@flotilla/records';
+import { annotationOf, recordAt } from '@flotilla/records';
 import { flagFor } from './choices.ts';
 import type { HostEntry, HostPath } from './facts.ts';
-import { asReadableByAll, asSent, commonUser } from './file-access.ts';
+import { asData, asReadableByAll, asSent, commonUser } from './file-access.ts';
 import { bytesOf, idOf, type Selection } from './host-entries.ts';
 import { manifest } from './manifest.ts';
 import { type Context, type Member, ownValue } from './member.ts';
 import { uniqueLabel } from './names.ts';
+import { findLive } from './running.ts';
+
+/** On the Secret of a service's files, unless 0.10 has written it: the files have the owners and modes that their sources have. */
+export const ownersAnnotation = 'flotilla.local/has-owners';
 
 /** Each release reads them, and each node keeps two copies. */
 const sentBytesMax = 4 * 2 ** 30;
@@ -48,7 +52,10 @@ export function storedFiles({ facts, running }: Pick<Context, 'facts' | 'running
     return [...data].flatMap(([key, text]) => {
       const { value } = /^mount-\w+$/.test(key) ? readJson(Buffer.from(text, 'base64').toString()) : { value: undefined };
       if (!isRecord(value) || typeof value['id'] !== 'string') return [];
-      return { description: { ...value, id: value['id'] }, inline: data.get(key + composeFileNames.inlineSuffix) };
+      return {
+        description: { ...value, id: value['id'] },
+        inline: value['parts'] ? undefined : data.get(key + composeFileNames.inlineSuffix),
+      };
     });
   });
 }
@@ -58,16 +65,15 @@ export class SentFiles {
   readonly #readableByAll: Set<string>;
   /** By subject. All services that mount a writable file share it. */
   readonly #writable = new Map<string, Sent | undefined>();
-  #isUsed = false;
 
   constructor(context: Context) {
     this.#context = context;
     this.#readableByAll = new Set(context.facts.memory.readableByAll).difference(new Set(context.facts.flags.sent));
   }
 
-  /** For the next release. Undefined if the project has never mounted files. */
-  get readableByAll(): readonly string[] | undefined {
-    return this.#isUsed || this.#context.facts.memory.readableByAll ? [...this.#readableByAll].sort() : undefined;
+  /** For the next release. */
+  get readableByAll(): readonly string[] {
+    return [...this.#readableByAll].sort();
   }
 
   get claims(): readonly KubernetesObject[] {
@@ -97,11 +103,15 @@ export class SentFiles {
   /** @param services all that mount the file */
   writable(place: Place, source: HostPath, services: readonly string[]): Sent | undefined {
     this.#checkLeftBehind(place, this.#claimOf(place.subject));
-    return this.#writable.getOrInsertComputed(place.subject, () =>
-      this.#fits(place, source)
-        ? this.#chooseVersion(place, { source, entries: this.entriesOf(place, source.entries, services) })
-        : undefined,
-    );
+    return this.#writable.getOrInsertComputed(place.subject, () => {
+      if (!this.#fits(place, source)) return undefined;
+      // Programs such as MySQL skip a file that all may write to, so that is only for a user whose number is unknown.
+      const isOpen = commonUser(this.#context, services) === undefined && !this.isReadableByAll(place, false);
+      const entries = isOpen
+        ? source.entries.map((entry) => asData(this.#context, entry, undefined))
+        : this.entriesOf(place, source.entries, services);
+      return this.#chooseVersion(place, { source, entries });
+    });
   }
 
   /** @param staysInSecret for one of Compose's `secrets` or `configs` that is an item of the Secret, as it was in 0.10 */
@@ -118,11 +128,12 @@ export class SentFiles {
 
   isReadableByAll({ member, target, subject }: Place, staysInSecret: boolean): boolean {
     const { facts, running, report } = this.#context;
-    this.#isUsed = true;
     if (facts.flags.sent.includes(subject)) return false;
 
-    const wasInSecret = this.#runningMounts(member).some(({ path, isInSecret }) => isInSecret && path === target);
-    const isOfEarlierRelease = wasInSecret && (!staysInSecret || facts.memory.readableByAll === undefined);
+    const isOfEarlierRelease = this.#runningMounts(member).some(
+      ({ path, secret }) =>
+        path === target && secret !== undefined && !annotationOf(findLive(facts, 'Secret', secret), ownersAnnotation),
+    );
     if (isOfEarlierRelease && !staysInSecret && running.some(({ label }) => label === member.label))
       report.note(`Restarts once: ${member.name}, because its mounted files now arrive in archives`);
     if (isOfEarlierRelease && !facts.memory.readableByAll?.includes(subject)) {
@@ -214,7 +225,10 @@ export class SentFiles {
 
     if (content !== released?.content) {
       if (ownValue(choices.mounts, subject) !== 'keep') {
-        const text = `${subject} differs from its last release, but a service has changed that file too; pass ${flagFor(subject, 'send')} to replace the service's file, or ${flagFor(subject, 'keep')} to keep it from now on`;
+        const problem = released
+          ? 'differs from its last release, but a service has changed that file too'
+          : `is also in the claim ${claim}, as a service has changed it`;
+        const text = `${subject} ${problem}; pass ${flagFor(subject, 'send')} to replace the service's file, or ${flagFor(subject, 'keep')} to keep it from now on`;
         return report.add({ kind: 'consent', ...where, text });
       }
       report.unsent.add(`${subject}, because the service keeps its own. To replace that, pass ${flagFor(subject, 'send')}`);

@@ -13,7 +13,7 @@ import type { Project } from './model.ts';
 import { mountsOf } from './mounts.ts';
 import { checkNames, policyOf, serviceOf } from './network.ts';
 import { inStartOrder } from './order.ts';
-import { placeMembers } from './placement.ts';
+import { checkFileNodes, placeMembers } from './placement.ts';
 import { needsNoOverlap, portToAwait, sitesOf } from './ports.ts';
 import { checkProtection } from './protection.ts';
 import { closedPorts, ingressOf, loadBalancerOf, publishedPorts } from './publish.ts';
@@ -36,8 +36,6 @@ export interface Translation {
   readonly copies: readonly DataCopy[];
   /** What `withArchives` must add to the objects: by the label of each service, and then by the name of a volume. */
   readonly archives: ReadonlyMap<string, ReadonlyMap<string, Sent>>;
-  /** Whether the pods or the copies need what kubelets of 0.10 lack. */
-  readonly needsFileNodes: boolean;
   /** The policies of services outside the release that must admit its new ones. */
   readonly keptPolicies: readonly KubernetesObject[];
 }
@@ -78,6 +76,9 @@ export function translate(project: Project, facts: Facts): Translation {
   const unprotected = checkProtection(context, members);
   const kept = keptServices(context, members);
 
+  for (const { member, mounts } of parts)
+    if (mounts.forNodes !== undefined || storage.copies.some(({ claim }) => mounts.claims.includes(claim)))
+      checkFileNodes(context, { member, claims: mounts.claims });
   const placements = placeMembers(
     context,
     parts.map(({ member, mounts }) => ({ member, claims: mounts.claims })),
@@ -142,7 +143,6 @@ export function translate(project: Project, facts: Facts): Translation {
     unsent: [...report.unsent],
     copies: storage.copies,
     archives: new Map(parts.map(({ member, mounts }) => [member.label, mounts.archives])),
-    needsFileNodes: storage.copies.length > 0 || parts.some(({ mounts }) => mounts.forNodes !== undefined),
     keptPolicies: kept.flatMap(({ policy }) => policy ?? []),
   };
 }
@@ -198,7 +198,7 @@ function memoryOf(
     ...(consents.ambiguous.length > 0 && { ambiguous: consents.ambiguous }),
     claims: Object.fromEntries(own.map(({ member, path, claim }) => [`${member.name}:${path}`, claim])),
     ...(former.length > 0 && { formerClaims: Object.fromEntries(former) }),
-    ...(storage.sent.readableByAll && { readableByAll: storage.sent.readableByAll }),
+    ...(storage.sent.readableByAll.length > 0 && { readableByAll: storage.sent.readableByAll }),
     architecture: facts.architecture,
   };
   return manifest('v1', 'ConfigMap', { name: memoryName(facts.application) }, { data: { [memoryKey]: JSON.stringify(memory) } });

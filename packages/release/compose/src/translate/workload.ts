@@ -31,6 +31,7 @@ import type { Placement } from './placement.ts';
 import { claimVolume, type Mounts } from './pod-volumes.ts';
 import { needsNoOverlap } from './ports.ts';
 import { securityOf } from './security.ts';
+import { ownersAnnotation } from './sent-files.ts';
 import { valuedVariables } from './vanished-variables.ts';
 import { Variables } from './variables.ts';
 
@@ -93,7 +94,7 @@ function secretsOf(
   { files, archives, secretKeys }: Mounts,
 ): KubernetesObject[] {
   const valued = valuedVariables(context, member);
-  const ofFiles = secretKeys.length > 0 && { [secretKeysAnnotation]: secretKeys.join(',') };
+  const ofFiles = { [ownersAnnotation]: 'true', ...(secretKeys.length > 0 && { [secretKeysAnnotation]: secretKeys.join(',') }) };
   return [
     ...(data.size > 0 || valued !== undefined ? [secretOf(name, data, { [valuedVariablesAnnotation]: valued ?? '' })] : []),
     ...(files.size + archives.size > 0 ? [secretOf(`${member.label}-files`, files, ofFiles)] : []),

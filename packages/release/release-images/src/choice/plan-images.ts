@@ -24,8 +24,12 @@ interface Surroundings {
 /**
  * Returns the function that decides where each image of a release comes from. That function exports a new build to a temporary
  * directory, to learn its digest, and throws a ConfigError if an image cannot be released.
+ * @param ofDocker the images that the caller has already found there, by reference
  */
-export function imagePlanner(answers: ReadonlyMap<string, Answer>): (request: ImageRequest) => Promise<ImagePlan> {
+export function imagePlanner(
+  answers: ReadonlyMap<string, Answer>,
+  ofDocker: ReadonlyMap<string, LocalImage> = new Map(),
+): (request: ImageRequest) => Promise<ImagePlan> {
   return async ({ client, objects, history, signal }) => {
     const folders: string[] = [];
     const dispose = () => {
@@ -34,7 +38,12 @@ export function imagePlanner(answers: ReadonlyMap<string, Answer>): (request: Im
     };
     const surroundings: Surroundings = {
       cluster: clusterImages(client, signal),
-      search: (references) => findLocalImages(references, { signal }),
+      async search(references) {
+        if (!references.every((reference) => ofDocker.has(reference))) return findLocalImages(references, { signal });
+        const { found, failures } = await findLocalImages(references, { signal, programs: ['podman'] });
+        const all = references.map((one) => [one, [ofDocker.get(one) ?? [], found.get(one) ?? []].flat()] as const);
+        return { found: new Map(all), failures };
+      },
       export(reference, image) {
         const folder = createArchiveDirectory();
         folders.push(folder);

@@ -55,7 +55,7 @@ export class FileClaims {
     if (!isWritten) return needsNode ? 'nowhere' : 'here';
 
     const written = writtenVersionsOf(claim);
-    if (needsNode || !written.includes(version)) {
+    if (needsNode || written.at(-1) !== version) {
       const versions = [...written.filter((other) => other !== version), version].slice(-mountedFileLimits.versionsMax);
       const annotations = {
         [composeFileNames.writtenAnnotation]: versions.join(','),

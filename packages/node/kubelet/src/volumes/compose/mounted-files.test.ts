@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { createCipheriv, randomBytes } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { type TestContext, test } from 'node:test';
@@ -31,11 +31,20 @@ const inline = (description: object, tar: Buffer) => ({
 });
 const writable = (version: string, text: string) => inline({ writable: { version } }, file('content', text));
 
+const volumeElsewhere = {
+  metadata: { name: 'pvc-c', annotations: { 'pv.kubernetes.io/provisioned-by': 'flotilla.local/folder' } },
+  spec: {
+    claimRef: { uid: 'c' },
+    local: { path: '/other' },
+    nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [{ key: 'other', operator: 'Exists' }] }] } },
+  },
+} as never;
+
 /** The node `n`, whose pods mount the volume `a` from an archive. */
 async function openNode(t: TestContext, isWritable: boolean) {
   const annotations: Record<string, string> = { 'flotilla.local/mounted-file': './a' };
   const claim = { metadata: { name: 'a', namespace: 'default', uid: 'c', annotations }, spec: {} } as PersistentVolumeClaim;
-  const { dir, options, clock } = await open(t, { a: claim });
+  const { dir, options, clock } = await open(t, { a: claim, 'pvc-c': volumeElsewhere });
   const state = { secret: {} as Record<string, string>, blobs: new Map<string, Buffer>(), ended: [] as string[], reads: 0 };
   const claims = new FileClaims({
     nodeName: 'n',
@@ -69,7 +78,7 @@ async function openNode(t: TestContext, isWritable: boolean) {
     const [mount] = await manager.mounts(pod, pod.spec.containers[0]!, await manager.prepare(pod), []);
     return { pod, path: mount!.hostPath, isReadOnly: mount!.readOnly, read: () => readFileSync(mount!.hostPath, 'utf8') };
   };
-  return { dir, state, annotations, clock, files, manager, start };
+  return { dir, state, annotations, claim, clock, files, manager, options, start };
 }
 
 test('a pod keeps the files that it started with, read-only, and they are deleted when no pod has had them for a while', async (t) => {
@@ -163,6 +172,35 @@ test('a pod ends once a pod on another node has written its file', async (t) => 
   await manager.refresh(pod);
   await until(() => state.ended.length > 0);
   assert.deepEqual([state.ended, annotations[written]], [['u MountedFileElsewhere'], undefined]);
+});
+
+test('a pod still ends if its kubelet learns of the other node only after a restart', async (t) => {
+  const { state, annotations, claim, manager, options, start } = await openNode(t, true);
+  state.secret = writable('v1', 'one');
+  const { pod } = await start('u');
+
+  annotations[selected] = 'other';
+  Object.assign(claim, { spec: { volumeName: 'pvc-c' }, status: { phase: 'Bound' } });
+  options.claims.forget(pod);
+  await manager.prepare({ ...pod, status: { phase: 'Running' } });
+  await manager.refresh(pod);
+  await until(() => state.ended.length > 0);
+  await assert.rejects(start('late'), /node affinity/);
+  assert.deepEqual(state.ended, ['u MountedFileElsewhere', 'late MountedFileElsewhere']);
+});
+
+test("a task's chmod of a file counts as a write, and that of a service does not", async (t) => {
+  const { state, annotations, manager, start } = await openNode(t, true);
+  state.secret = writable('v1', 'one');
+  for (const [restartPolicy, expected] of [
+    ['Always', undefined],
+    ['Never', 'v1'],
+  ] as const) {
+    const { pod, path } = await start(restartPolicy);
+    chmodSync(path, 0o600);
+    await manager.release({ ...pod, spec: { ...pod.spec, restartPolicy } });
+    assert.equal(annotations[written], expected);
+  }
 });
 
 test('neither the name of a version nor a link in the claim leads to the node', async (t) => {

@@ -13,7 +13,7 @@ import { VolumeError } from '../payload.ts';
 import type { FileClaims } from './file-claims.ts';
 import { type MountRecord, readRecords, removeRecord, writeRecord } from './mount-records.ts';
 import { type PartSource, type StoredArchive, UnpackedArchives } from './unpacked-archives.ts';
-import { createCopy, isWritten, type WritableFile } from './writable-file.ts';
+import { createCopy, hasOtherAccess, isWritten, type WritableFile } from './writable-file.ts';
 
 const { archiveRoot, inlineSuffix, secretVolume } = composeFileNames;
 /** It becomes a file name. */
@@ -93,7 +93,7 @@ export class MountedFiles {
     this.#mounted.delete(uid);
 
     for (const record of await readRecords(this.#podDir(uid))) {
-      await this.#releaseCopy(uid, record).catch((error: unknown) =>
+      await this.#releaseCopy(pod, record).catch((error: unknown) =>
         this.#warn(record, 'failed to release a mounted file', error),
       );
       await removeRecord(this.#podDir(uid), record.volume);
@@ -132,7 +132,8 @@ export class MountedFiles {
     // A share could hang the kubelet, which reads the file itself.
     if (dirname(source.futureDirectory ?? source.local?.path ?? '') !== join(rootDir, 'volumes'))
       throw new Error(`the claim ${source.pvcRef.name} of a writable file must be of the class standard`);
-    const isFloating = source.futureDirectory !== undefined;
+    // The claim may have been bound on another node since the pod first started.
+    const isFloating = source.futureDirectory !== undefined || known?.copy?.isFloating === true;
     const copy = { claim: source.pvcRef, version, directory: relative(rootDir, path), isFloating };
     const record = { volume: source.name, archive, copy };
     await this.#lock.run(copy.directory, async () => {
@@ -213,12 +214,15 @@ export class MountedFiles {
     }
   }
 
-  async #releaseCopy(uid: string, { volume, archive, copy }: MountRecord): Promise<void> {
+  async #releaseCopy(pod: Pod, { volume, archive, copy }: MountRecord): Promise<void> {
     const { claims } = this.#options;
+    const uid = podUid(pod);
     if (copy === undefined || claims.isReported(uid, copy)) return;
 
     const file = this.#fileOf(archive, copy);
-    if (await isWritten(file)) await claims.reconcile(uid, copy, /* isWritten */ true);
+    // A service's entrypoint repeats its chown at each start, but a task may have prepared the file for others.
+    const isPrepared = pod.spec.restartPolicy === 'Never' && (await hasOtherAccess(file));
+    if (isPrepared || (await isWritten(file))) await claims.reconcile(uid, copy, /* isWritten */ true);
     else if (copy.isFloating) {
       const place = await claims.reconcile(uid, copy, /* isWritten */ false);
       await this.#lock.run(copy.directory, async () => {

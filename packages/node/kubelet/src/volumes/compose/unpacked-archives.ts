@@ -92,7 +92,8 @@ export class UnpackedArchives {
   }
 
   async *#read({ description: { image = '', parts }, inline }: StoredArchive): AsyncIterable<Buffer> {
-    if (inline !== undefined) return yield* bounded(decompress(Readable.from([inline])));
+    // A rollback that keeps a Secret's values adds the keys that it has lost, so a large archive may have an old small one beside it.
+    if (parts === undefined && inline !== undefined) return yield* bounded(decompress(Readable.from([inline])));
     if (parts === undefined) throw new Error('the Secret lacks the archive');
     if (this.#parts === undefined) throw new Error("this node's runtime keeps no loaded images");
 

@@ -3,6 +3,7 @@
 import { randomUUID } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { type FileHandle, link, lstat, open, rm, stat } from 'node:fs/promises';
+import { join } from 'node:path';
 import { ignoreCodes } from '@flotilla/base';
 import { digestOfStream } from '@flotilla/images';
 import { PinnedPath } from '@flotilla/runtimes';
@@ -54,4 +55,10 @@ export async function isWritten({ directory, name, released }: WritableFile): Pr
   const streams = [file.createReadStream({ autoClose: false }), createReadStream(released)];
   const [own, original] = await Promise.all(streams.map((stream) => digestOfStream(stream)));
   return own !== original;
+}
+
+/** Whether the copy has another owner or mode than the released file. */
+export async function hasOtherAccess({ directory, name, released }: WritableFile): Promise<boolean> {
+  const [now, then] = await Promise.all([lstat(join(directory, name)).catch(ignoreCodes('ENOENT')), stat(released)]);
+  return now !== undefined && (now.uid !== then.uid || now.gid !== then.gid || now.mode !== then.mode);
 }
