@@ -51,6 +51,8 @@ export const quorumReadTimeoutMs = 3_000;
 export const notEnforcedSeconds = 900;
 /** The used part of a disk or of the store's quota from which there is a warning. Kubelets evict pods from 85 %. */
 export const warnAboveFraction = 0.8;
+/** How long an eviction or a lost Lease causes a warning: as long as events are kept by default. */
+export const recentPressureSeconds = 3_600;
 /** The sender of alerts confirms its status every five minutes. */
 export const alertsConfirmedSeconds = 900;
 /** Without a schedule, a backup of this age is no longer recent. */

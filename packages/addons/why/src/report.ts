@@ -13,6 +13,7 @@ import { slowDiskProblems } from './infrastructure/store-capacity.ts';
 import type { Backend } from './kinds/backend.ts';
 import { type NodePlacement, placementOf } from './placement.ts';
 import { withLoopbackPorts } from './pods/loopback.ts';
+import { pressureWarnings } from './pressure-warnings.ts';
 import { spreadWarnings } from './replica-spread.ts';
 import { siteErrorsOf } from './sites/site-errors.ts';
 import { Snapshot, type SnapshotOptions } from './snapshot.ts';
@@ -95,6 +96,7 @@ export async function diagnoseCluster(
     ...taintWarnings(view),
     ...spreadWarnings(view),
     ...undrainedPodWarnings(view),
+    ...pressureWarnings(view),
     ...ineffectiveRuleWarnings(view),
   ];
   const ended = (view: View) => endedSummary(view, namespace);

@@ -19,15 +19,18 @@ export const daemon = defineDaemon<Flags>({
     // Announced load balancer IPs expire after the renew deadline, so a stopped leader loses them before
     // another replica can acquire its Lease.
     const announce = { interfaceName: flags.announceInterface, lifetimeMs: flags.leaderElectRenewDeadline };
-    const provider = openLocalProvider({
-      cloudConfig: flags.cloudConfig,
-      addresses: flags.loadBalancerAddresses,
-      clock,
-      log,
-      announce: flags.announceAddresses ? announce : undefined,
-    });
+    const openProvider = () =>
+      openLocalProvider({
+        cloudConfig: flags.cloudConfig,
+        addresses: flags.loadBalancerAddresses,
+        clock,
+        log,
+        announce: flags.announceAddresses ? announce : undefined,
+      });
+    openProvider(); // A standby must reject invalid settings too.
     const observe = workQueueMetrics(metrics, clock);
     await runElectedDaemon({ component, flags, context }, (client, signal) => {
+      const provider = openProvider();
       const shared = managerContext(client, context, observe);
       const started = controllers.flatMap(({ names: [name], start }) => {
         const run = start(shared, provider, settings);

@@ -56,6 +56,7 @@ export const daemon = defineDaemon<Flags>({
       const served = new ServedResources(client, shared.informers);
       const own: ControllerContext = { ...shared, served, settings, metrics, leaseRenewals };
       const anonymous = withoutCredentials && new ApiClient({ ...options, connection: withoutCredentials });
+      signal.addEventListener('abort', () => void anonymous?.close(), { once: true });
       try {
         await runControllers(controllers, anonymous ? withAccounts(own, { options, manager: client, anonymous }) : own, signal);
       } finally {

@@ -71,8 +71,7 @@ export const daemon = defineDaemon<Flags>({
     await runElectedDaemon({ component, flags, context, moreHeaders, mayHoldLongLease: true }, (client, signal) =>
       schedule(client, config, metrics, { ...context, tracer, hostName: hostname(), yieldTurn: () => setImmediate() }, signal),
     );
-    // Flush traces only on a clean stop: after lost leadership, a slow collector must not delay the
-    // exit.
+    // Flush traces only on a clean stop: after a failure, a slow collector must not delay the exit.
     await tracer?.close();
   },
 });

@@ -57,8 +57,8 @@ interface ElectedDaemon {
 }
 
 /**
- * Connects to the API server, serves health and metrics, and runs `lead` while this process holds the Lease.
- * @throws LeadershipLostError, which must exit the process; whatever `lead` throws
+ * Connects to the API server, serves health and metrics, and runs `lead` whenever this process holds the Lease.
+ * @throws as `runElected`
  */
 export async function runElectedDaemon(
   { component, flags, context, moreHeaders, mayHoldLongLease, standBy }: ElectedDaemon,
@@ -67,7 +67,13 @@ export async function runElectedDaemon(
   const { clock, random, log, metrics, signal } = context;
   const connection = await loadConnection(flags);
   const options = { connection, clock, random, log, userAgent: component, onAttempt: restClientMetrics(metrics) };
-  const client = new ApiClient({ ...options, moreHeaders });
+  const client = new ApiClient(options);
+  // The leader's work has a client that is closed with the loss of the Lease, so that nothing of it can write afterwards.
+  let ofTerm = new ApiClient({ ...options, moreHeaders });
+  const onLost = () => {
+    ofTerm.close().catch((err: unknown) => log.warn({ err }, 'failed to close the connections'));
+    ofTerm = new ApiClient({ ...options, moreHeaders });
+  };
   // Leader election has its own client, so that a Lease renewal never waits for a connection that other requests keep busy.
   const leases = new ApiClient({ ...options, userAgent: `${component}/leader-election` });
 
@@ -77,7 +83,7 @@ export async function runElectedDaemon(
   const health = await serveHealth({
     ...servingOptions(flags),
     access,
-    // Probes of Kubernetes' manifests may name this check. It cannot fail: a leader that cannot renew its Lease exits first.
+    // Probes of Kubernetes' manifests may name this check. It cannot fail: a leader that cannot renew its Lease stops leading.
     checks: { leaderElection() {} },
     metrics,
     zPages: zPages(component, context),
@@ -87,16 +93,25 @@ export async function runElectedDaemon(
   const election = {
     ...electionOf(flags),
     leases: leases.resource(resourceTypes.leases),
-    ...(mayHoldLongLease === true && { identityLeases: client.resource(resourceTypes.leases) }),
+    ...(mayHoldLongLease === true && { identityLeases: () => ofTerm.resource(resourceTypes.leases) }),
     leaseName: component,
   };
   const recorder = new EventRecorder({ events: client.resource(resourceTypes.events), component, clock, random, log });
 
-  const close = () => Promise.all([health.close(), client.close(), leases.close()]);
+  const close = () => Promise.all([health.close(), client.close(), ofTerm.close(), leases.close()]);
   try {
     await runElected(
-      { ...election, clock, random, log, onLeading, recorder, standBy: standBy && ((waiting) => standBy(client, waiting)) },
-      (leading) => lead(client, leading, options),
+      {
+        ...election,
+        clock,
+        random,
+        log,
+        onLeading,
+        onLost,
+        recorder,
+        standBy: standBy && ((waiting) => standBy(ofTerm, waiting)),
+      },
+      (leading) => lead(ofTerm, leading, options),
       signal,
     );
   } catch (error) {

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { type TestContext, test } from 'node:test';
 import { kinds } from '@flotilla/api';
-import { silentLogger } from '@flotilla/base';
+import { silentLogger, sleep } from '@flotilla/base';
 import { FakeCluster, testRandom } from '@flotilla/client/testing';
 import { eventually } from '@flotilla/testing';
-import { leaseLock, runElected } from './index.ts';
+import { LeadershipLostError, leaseLock, runElected } from './index.ts';
 
 function setUp(t: TestContext) {
   const cluster = FakeCluster.onVirtualTime();
@@ -41,8 +42,10 @@ test('with leader election disabled, leads immediately without API requests', as
   const lead = async () => {
     led = true;
   };
-  await runElected({ ...options, enabled: false }, lead, new AbortController().signal);
+  const reported: boolean[] = [];
+  await runElected({ ...options, enabled: false, onLeading: (is) => void reported.push(is) }, lead, new AbortController().signal);
   assert.ok(led);
+  assert.deepEqual(reported, [true], '"flotilla up" waits for a leader');
   assert.deepEqual(cluster.requests, []);
 });
 
@@ -61,7 +64,7 @@ test('records events on the Lease when it starts and stops leading', async (t) =
   const normal = (object: { kind: string }, reason: string, message: string) => {
     events.push(`${object.kind} ${reason} ${message}`);
   };
-  await runElected({ ...options, enabled: true, recorder: { normal } }, async () => {}, t.signal);
+  await runElected({ ...options, enabled: true, recorder: { normal, warning: normal } }, async () => {}, t.signal);
   assert.match(events.join(), /^Lease LeaderElection cp-1_\S+ became leader,Lease LeaderElection cp-1_\S+ stopped leading$/);
 });
 
@@ -92,7 +95,7 @@ test('the Lease is long with one API server, and short once a second one has sta
       );
     }
   };
-  await runElected({ ...options, enabled: true, identityLeases: leases }, lead, t.signal);
+  await runElected({ ...options, enabled: true, identityLeases: () => leases }, lead, t.signal);
 });
 
 test('a Lease that cannot be read does not count as missing', async (t) => {
@@ -103,7 +106,49 @@ test('a Lease that cannot be read does not count as missing', async (t) => {
 
 test("a process with a Lease of its own does not watch the API servers' Leases", async (t) => {
   const { cluster, leases, options } = setUp(t);
-  const own = { ...options, enabled: true, identityLeases: leases, resourceName: 'second-scheduler' };
+  const own = { ...options, enabled: true, identityLeases: () => leases, resourceName: 'second-scheduler' };
   await runElected(own, () => cluster.sleep(3_000), t.signal);
   assert.doesNotMatch(cluster.requests.join(), /labelSelector/);
+});
+
+test('a leader that loses its Lease ends its work, and leads again once the API is back', async (t) => {
+  const { cluster, options } = setUp(t);
+  const steps: string[] = [];
+  const lead = async (leading: AbortSignal) => {
+    steps.push('leads');
+    if (steps.length > 1) return;
+    cluster.fault = () => ({ code: 403, reason: 'Forbidden' });
+    await once(leading, 'abort');
+    cluster.fault = () => undefined;
+    await sleep(cluster.clock, 5_000);
+    steps.push('ended');
+  };
+  const running = runElected({ ...options, enabled: true, onLost: () => void steps.push('lost') }, lead, t.signal);
+  await cluster.sleep(20_000);
+  await running;
+  assert.deepEqual(steps, ['leads', 'lost', 'ended', 'leads']);
+});
+
+test('the process must exit if its work does not end after the Lease is lost', async (t) => {
+  const { cluster, options } = setUp(t);
+  const lead = () => {
+    cluster.fault = () => ({ code: 403, reason: 'Forbidden' });
+    return new Promise<void>(() => {});
+  };
+  const failed = assert.rejects(runElected({ ...options, enabled: true }, lead, t.signal), LeadershipLostError);
+  await cluster.sleep(80_000);
+  await failed;
+});
+
+test('a leader knows that it is alone even if its watch of the API servers is not served yet', async (t) => {
+  const { cluster, leases, options } = setUp(t);
+  const metadata = { namespace: 'kube-system', name: 'first', labels: { 'apiserver.kubernetes.io/identity': 'kube-apiserver' } };
+  await leases.create({ apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata, spec: {} });
+  const other = FakeCluster.onVirtualTime();
+  t.after(() => other.stop());
+  const lead = async () => {
+    await cluster.sleep(3_000);
+    assert.equal((await leases.get('kube-scheduler', { namespace: 'kube-system' })).spec?.leaseDurationSeconds, 75);
+  };
+  await runElected({ ...options, enabled: true, identityLeases: () => other.client().resource(kinds.leases) }, lead, t.signal);
 });

@@ -390,6 +390,83 @@ test('a leader keeps a long Lease through an outage of 8 s', async () => {
   assert.ok(a.leading);
 });
 
+/** A leader `a` whose requests take effect after `link.delayMs`, unless they time out first. */
+async function slowLeader(options: Partial<LeaderElectorOptions> = {}) {
+  const clock = new ManualClock();
+  const lease = new FakeLease();
+  const link = { delayMs: 0 };
+  const inner = lease.lockFor('a');
+  const delayed = async <T>(signal: AbortSignal, send: () => Promise<T>) => {
+    if (link.delayMs > 0) await sleep(clock, link.delayMs, signal);
+    signal.throwIfAborted();
+    return send();
+  };
+  const lock: LeaseLock = {
+    ...inner,
+    get: (signal) => delayed(signal, () => inner.get(signal)),
+    update: (last, spec, signal) => delayed(signal, () => inner.update(last, spec, signal)),
+  };
+  const a = new Candidate('a', lease, clock, lock, { isAlone: () => true, ...options });
+  await pass(clock, 3_000);
+  link.delayMs = 3_000;
+  await pass(clock, 15_000);
+  return { clock, lease, link, a };
+}
+
+test('a lone leader that has seen a slow response keeps leading while each takes 20 s', async () => {
+  const { clock, link, a } = await slowLeader();
+  link.delayMs = 20_000;
+  await pass(clock, 400_000);
+  assert.ok(a.leading);
+});
+
+test('a leader with a patient Lease stops before a candidate takes over', async () => {
+  const { clock, lease, a } = await slowLeader();
+  lease.cut.add('a');
+  const b = new Candidate('b', lease, clock);
+  await pass(clock, 40_000);
+  assert.ok(a.leading);
+  while (a.leading) await pass(clock, 250);
+  await pass(clock, 4_000);
+  assert.equal(b.leading, false);
+  await pass(clock, 10_000);
+  assert.ok(b.leading);
+});
+
+test('five minutes after the last slow response, a candidate may shorten the Lease again', async () => {
+  const { clock, lease, link } = await slowLeader();
+  link.delayMs = 0;
+  await pass(clock, 290_000);
+  assert.equal(isLongLease(lease.current), false);
+  await pass(clock, 30_000);
+  assert.ok(isLongLease(lease.current));
+});
+
+test('a leader that misses the response to its return to a short Lease stops before a candidate takes over', async () => {
+  let isAlone = true;
+  const { clock, lease, link, a } = await slowLeader({ isAlone: () => isAlone });
+  link.delayMs = 0;
+  isAlone = false;
+  while (lease.current?.spec?.leaseDurationSeconds !== 15) {
+    if (clock.monotonicMs() > 25_000) lease.unanswered.add('a');
+    await pass(clock, 250);
+  }
+  lease.cut.add('a');
+  const b = new Candidate('b', lease, clock);
+  while (!b.leading) await pass(clock, 250);
+  assert.ok(a.ended instanceof LeadershipLostError);
+});
+
+test('a leader with a standby keeps a short Lease despite slow responses, and reports when they cost it the Lease', async () => {
+  const warnings: string[] = [];
+  const recorder = { normal() {}, warning: (_: unknown, reason: string) => void warnings.push(reason) };
+  const { clock, lease, link } = await slowLeader({ isAlone: () => false, recorder });
+  assert.deepEqual([lease.current?.spec?.leaseDurationSeconds, warnings], [15, []]);
+  link.delayMs = 20_000;
+  await pass(clock, 15_000);
+  assert.deepEqual(warnings, ['LeadershipLost']);
+});
+
 test('an unexpected standby makes the leader renew every 2 s, and does not replace it', async () => {
   const { clock, lease, a, writesWithin } = await loneLeader();
   const b = new Candidate('b', lease, clock);

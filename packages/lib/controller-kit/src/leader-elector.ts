@@ -3,7 +3,7 @@ import { type Clock, type Logger, type Random, sleepUnlessAborted, withDeadline 
 import { microTimestamp } from './condition.ts';
 import type { EventRecorder } from './event-recorder.ts';
 import type { LeaseLock } from './lease-lock.ts';
-import { allowShortening, isLongLease, longLease } from './long-lease.ts';
+import { allowShortening, forbidShortening, isLongLease, longLease, patientLease } from './long-lease.ts';
 
 export interface LeaderElectorOptions {
   readonly lock: LeaseLock;
@@ -22,12 +22,12 @@ export interface LeaderElectorOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
-  /** Records a `LeaderElection` event on the Lease when this process acquires it. */
-  readonly recorder?: Pick<EventRecorder, 'normal'>;
+  /** Records a `LeaderElection` event on the Lease when this process acquires it, and a warning if slow responses cost it the Lease. */
+  readonly recorder?: Pick<EventRecorder, 'normal' | 'warning'>;
   onLeading?(leading: boolean): void;
 }
 
-/** Another process may be the leader now. The only safe recovery is to exit. */
+/** Another process may be the leader now. The leader's work must end before this process contends again. */
 export class LeadershipLostError extends Error {
   override readonly name = 'LeadershipLostError';
 }
@@ -58,6 +58,12 @@ export class LeaderElector {
   #confirmedMs = 0;
   /** Whether a candidate has shortened this process's Lease, which then stays short. */
   #hasRival = false;
+  /** When a response was last slow. */
+  #slowMs = Number.NEGATIVE_INFINITY;
+  /** Whether the last successful write was of a patient Lease. */
+  #wrotePatientLease = false;
+  /** Whether the deadline of the current renewal is that of a patient Lease. No shorter Lease may be written meanwhile. */
+  #reliesOnPatientLease = false;
   #wake: (() => void) | undefined;
 
   constructor(options: LeaderElectorOptions) {
@@ -74,7 +80,7 @@ export class LeaderElector {
   /**
    * Acquires the lease, then runs `lead` until the signal aborts. `lead` must then return, and the
    * lease is released so that another candidate takes over immediately.
-   * @throws LeadershipLostError; any error from `lead`
+   * @throws LeadershipLostError, after which it may be called again; any error from `lead`
    */
   async run(lead: (signal: AbortSignal) => Promise<void>, signal: AbortSignal): Promise<void> {
     if (!(await this.#acquire(signal))) return;
@@ -98,10 +104,11 @@ export class LeaderElector {
         });
       await leading;
       await renewing;
-      this.#recordEvent('stopped leading'); // not after a lost Lease, when the process must exit immediately
+      this.#recordEvent('stopped leading');
       await this.#release();
     } finally {
       signal.removeEventListener('abort', onAbort);
+      this.#reliesOnPatientLease = false;
       this.#options.onLeading?.(false);
     }
   }
@@ -210,27 +217,52 @@ export class LeaderElector {
     return hasDefaults && !this.#hasRival && this.#options.isAlone?.() === true;
   }
 
+  #isSlow(): boolean {
+    return this.#options.clock.monotonicMs() - this.#slowMs < patientLease.heldMs;
+  }
+
+  #wantsPatientLease(): boolean {
+    return this.#reliesOnPatientLease || (this.#isSlow() && this.#wantsLongLease());
+  }
+
   /** Whether reading this Lease replaces a renewal. */
   #isReadEnough(lease: Persisted<Lease>): boolean {
     const isWriteDue = this.#options.clock.monotonicMs() - this.#writeSentMs >= longLease.writePeriodMs;
-    return this.#isOurs(lease) && isLongLease(lease) && this.#wantsLongLease() && !isWriteDue;
+    return this.#isOurs(lease) && isLongLease(lease) && this.#wantsLongLease() && !this.#isSlow() && !isWriteDue;
   }
 
   #update(last: Persisted<Lease>, signal: AbortSignal): Promise<void> {
     const { lock, identity } = this.#options;
     const spec = this.#spec(last);
+    if (this.#wantsPatientLease()) {
+      const patientSpec = { ...spec, leaseDurationSeconds: patientLease.durationMs / 1_000 };
+      return this.#write(signal, (limited) => lock.update(forbidShortening(last), patientSpec, limited), { isPatient: true });
+    }
     if (!this.#wantsLongLease()) return this.#write(signal, (limited) => lock.update(last, spec, limited));
     const longSpec = { ...spec, leaseDurationSeconds: longLease.longMs / 1_000 };
     return this.#write(signal, (limited) => lock.update(allowShortening(last, identity), longSpec, limited));
   }
 
-  #request<T>(signal: AbortSignal, send: (signal: AbortSignal) => Promise<T>): Promise<T> {
-    return withDeadline(this.#options.clock, this.#renewDeadlineMs / requestsPerDeadline, signal, send);
+  async #request<T>(signal: AbortSignal, send: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    const { clock } = this.#options;
+    const limitMs = this.#wantsPatientLease() ? patientLease.requestMs : this.#renewDeadlineMs / requestsPerDeadline;
+    const sentMs = clock.monotonicMs();
+    try {
+      return await withDeadline(clock, limitMs, signal, send);
+    } finally {
+      if (clock.monotonicMs() - sentMs >= patientLease.slowResponseMs) this.#slowMs = clock.monotonicMs();
+    }
   }
 
-  async #write(signal: AbortSignal, send: (signal: AbortSignal) => Promise<Persisted<Lease>>): Promise<void> {
+  async #write(
+    signal: AbortSignal,
+    send: (signal: AbortSignal) => Promise<Persisted<Lease>>,
+    { isPatient = false } = {},
+  ): Promise<void> {
     const sentMs = this.#options.clock.monotonicMs();
+    this.#wrotePatientLease = false; // A write that fails may still take effect.
     this.#observe(await this.#request(signal, send));
+    this.#wrotePatientLease = isPatient;
     this.#writeSentMs = sentMs;
     this.#confirmedMs = sentMs;
   }
@@ -240,23 +272,35 @@ export class LeaderElector {
    * @throws LeadershipLostError
    */
   async #renew(signal: AbortSignal): Promise<void> {
-    const { clock, lock, log } = this.#options;
+    const { clock, lock, log, recorder } = this.#options;
     while (!signal.aborted) {
-      const isLong = isLongLease(this.#observed);
-      const periodMs = isLong ? longLease.readPeriodMs : this.#retryPeriodMs;
-      const expiresMs = this.#confirmedMs + this.#leaseDurationMs - (isLong ? longLease.marginMs : 0);
-      const limitMs = Math.min(periodMs + this.#renewDeadlineMs, expiresMs - clock.monotonicMs());
-      // A slow response must not use up the time for the next request.
-      const delayMs = isLong ? Math.max(0, this.#confirmedMs + periodMs - clock.monotonicMs()) : periodMs;
+      this.#reliesOnPatientLease = this.#wrotePatientLease && this.#isSlow() && this.#wantsLongLease();
+      const { delayMs, limitMs } = this.#nextRenewal();
       const renewed = await withDeadline(clock, limitMs, signal, (limited) => this.#renewUntil(delayMs, limited));
       if (renewed || signal.aborted) continue;
       log.error({ lease: lock.name }, 'lost leadership');
+      if (this.#isSlow() && this.#observed !== undefined)
+        recorder?.warning(this.#observed, 'LeadershipLost', 'the API responded too slowly to renew the Lease');
       throw new LeadershipLostError(
         this.#isOurs(this.#observed)
-          ? `could not renew the lease ${lock.name} in ${this.#renewDeadlineMs} ms`
+          ? `could not renew the lease ${lock.name} in ${Math.round(limitMs)} ms`
           : `the lease ${lock.name} is no longer held by this process`,
       );
     }
+  }
+
+  /** How long to wait before the next renewal, and how long this process may lead without it. */
+  #nextRenewal(): { readonly delayMs: number; readonly limitMs: number } {
+    const ageMs = this.#options.clock.monotonicMs() - this.#confirmedMs;
+    // A slow response must not use up the time for the next request.
+    const restOf = (periodMs: number) => Math.max(0, periodMs - ageMs);
+    if (this.#reliesOnPatientLease)
+      return { delayMs: restOf(patientLease.writePeriodMs), limitMs: patientLease.durationMs - patientLease.marginMs - ageMs };
+
+    const leftMs = this.#leaseDurationMs - ageMs;
+    if (!isLongLease(this.#observed))
+      return { delayMs: this.#retryPeriodMs, limitMs: Math.min(this.#retryPeriodMs + this.#renewDeadlineMs, leftMs) };
+    return { delayMs: this.#wantsPatientLease() ? 0 : restOf(longLease.readPeriodMs), limitMs: leftMs - longLease.marginMs };
   }
 
   /** @returns true after one renewal; false as soon as the signal aborts, even during a request, or the lease is lost */

@@ -22,6 +22,21 @@ export const longLease = {
   longMs: 75_000,
 } as const;
 
+/**
+ * On a machine that is short of CPU time, a response can take longer than the usual Lease lasts. A lone leader that has seen a slow
+ * one therefore holds a Lease that no candidate may shorten. It does so only for a while, because that delays its successor after a crash.
+ */
+export const patientLease = {
+  slowResponseMs: 2_500,
+  /** The leader holds it for this long after the last slow response. */
+  heldMs: 300_000,
+  durationMs: 60_000,
+  /** Larger than that of a long Lease, because timers are late on such a machine. */
+  marginMs: 5_000,
+  writePeriodMs: 5_000,
+  requestMs: 25_000,
+} as const;
+
 /** Names the holder that allows it, because other implementations keep the annotations when they take a Lease over. */
 const mayShortenAnnotation = 'flotilla.local/may-shorten-lease-of';
 
@@ -34,5 +49,10 @@ export function isLongLease(lease: Lease | undefined): boolean {
 /** Returns the Lease with the annotation that lets candidates shorten it while `identity` holds it. */
 export function allowShortening(lease: Persisted<Lease>, identity: string): Persisted<Lease> {
   const annotations = { ...lease.metadata.annotations, [mayShortenAnnotation]: identity };
+  return { ...lease, metadata: { ...lease.metadata, annotations } };
+}
+
+export function forbidShortening(lease: Persisted<Lease>): Persisted<Lease> {
+  const { [mayShortenAnnotation]: _, ...annotations } = lease.metadata.annotations ?? {};
   return { ...lease, metadata: { ...lease.metadata, annotations } };
 }

@@ -11,7 +11,7 @@ export class ControllerMetrics {
   }
 
   counter<L extends string>(name: string, help: string, labelNames: readonly L[] = []): Counter<L> {
-    return new Counter({ name, help, labelNames, registers: [this.registry] });
+    return new Counter({ name, help, labelNames, registers: this.#registersFor(name) });
   }
 
   /** A histogram with `count` buckets, whose bounds start at `first` and double. */
@@ -21,7 +21,13 @@ export class ControllerMetrics {
     { first, count }: { readonly first: number; readonly count: number },
     labelNames: readonly L[] = [],
   ): Histogram<L> {
-    return new Histogram({ name, help, labelNames, buckets: exponentialBuckets(first, 2, count), registers: [this.registry] });
+    return new Histogram({
+      name,
+      help,
+      labelNames,
+      buckets: exponentialBuckets(first, 2, count),
+      registers: this.#registersFor(name),
+    });
   }
 
   /** A gauge that is computed at each scrape. Values with the same labels are summed, and the default value is 1. */
@@ -35,12 +41,18 @@ export class ControllerMetrics {
       name,
       help,
       labelNames,
-      registers: [this.registry],
+      registers: this.#registersFor(name),
       collect() {
         this.reset();
         for (const [labels, value = 1] of read()) this.inc(labels, value);
       },
     });
+  }
+
+  /** Controllers declare their metrics again each time that this process becomes the leader. */
+  #registersFor(name: string): Registry[] {
+    this.registry.removeSingleMetric(name);
+    return [this.registry];
   }
 }
 

@@ -14,13 +14,14 @@ const restoreFailuresMax = 3;
 
 /**
  * Returns one string per process that changes as its startup progresses. Until a process is healthy, the only
- * sign of progress is the time that it spends running or waiting for a CPU.
+ * sign of progress is the time that it spends running or waiting for a CPU. Afterwards only the waiting counts: it shows that the
+ * process has work which a slow machine delays, whereas the caller's own polls make it run.
  */
 export function processMilestones(processes: readonly ProcessStatus[]): readonly string[] {
   const work = (pid: number) => Math.floor((cpuSeconds(pid) + runQueueSeconds(pid)) / workingSeconds);
   return processes.map(({ name, healthy, pid, restore }) => {
     if (restore !== undefined) return `${restore.task} ${work(restore.pid)}`;
-    return healthy ? `${name} healthy` : `${name} ${work(pid)}`;
+    return healthy ? `${name} healthy ${Math.floor(runQueueSeconds(pid) / workingSeconds)}` : `${name} ${work(pid)}`;
   });
 }
 
