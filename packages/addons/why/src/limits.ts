@@ -49,7 +49,7 @@ export const fullDisk = { bytes: 256 * 1024 * 1024, inodes: 1_000, fraction: 0.0
 export const quorumReadTimeoutMs = 3_000;
 /** How long an event of a proxy or kubelet, such as `NotEnforced`, counts. The daemon repeats it every ten minutes while it applies. */
 export const notEnforcedSeconds = 900;
-/** The used part of a disk or of the store's quota from which there is a warning. Kubelets evict pods from 85 %. */
+/** The used part of a disk or of the store's quota from which there is a warning. */
 export const warnAboveFraction = 0.8;
 /** How long an eviction or a lost Lease causes a warning: as long as events are kept by default. */
 export const recentPressureSeconds = 3_600;

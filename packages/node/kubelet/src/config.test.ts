@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { ConfigError } from '@flotilla/process';
 import { readConfig } from './config.ts';
+import { absoluteAmount } from './configuration/eviction-thresholds.ts';
 import type { KubeletFlags } from './configuration/kubelet-flags.ts';
 import { parseTaint } from './configuration/parse-taint.ts';
 
@@ -49,6 +50,20 @@ test('setting one eviction threshold keeps the others, unless they are turned of
   assert.ok(signalsWith(['memory.available<300Mi']).includes('nodefs.available'));
   assert.ok(!signalsWith(['nodefs.available<0%']).includes('nodefs.available'));
   assert.ok(!signalsWith(['memory.available<300Mi'], { mergeDefaultEvictionSettings: false }).includes('nodefs.available'));
+});
+
+test("a disk's default threshold is a small reserve, and one that the owner sets is taken as it is", () => {
+  const leastOf = (members: Record<string, unknown>, signal: string, capacity: number) => {
+    const { thresholds } = readConfig(flags, { members, isGiven: (flag) => flag !== 'evictionHard' });
+    return thresholds.filter((one) => one.signal === signal).map(({ least }) => absoluteAmount(least, capacity));
+  };
+  const own = { evictionHard: { 'nodefs.available': '256Mi', 'nodefs.inodesFree': '5%' } };
+  assert.deepEqual(leastOf({}, 'nodefs.available', 2 ** 40), [2 ** 28]);
+  assert.deepEqual(leastOf({ mergeDefaultEvictionSettings: false }, 'imagefs.inodesFree', 1e7), [10_000]);
+  assert.deepEqual(leastOf({}, 'nodefs.available', 1e9), [1e8]);
+  assert.deepEqual(leastOf(own, 'imagefs.available', 2 ** 40), [2 ** 28]);
+  assert.deepEqual(leastOf(own, 'nodefs.available', 1e9), [2 ** 28]);
+  assert.deepEqual(leastOf(own, 'nodefs.inodesFree', 1e7), [500_000]);
 });
 
 test('resolves symlinks in --root-dir, even if the directory does not exist yet', (t) => {

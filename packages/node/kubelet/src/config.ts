@@ -160,7 +160,7 @@ export function readConfig(flags: KubeletFlags, given: GivenConfiguration = {}):
     },
     settings,
     effective,
-    thresholds: thresholdsOf(settings),
+    thresholds: thresholdsOf(settings, fields),
   };
 }
 
@@ -198,9 +198,13 @@ function hasCgroupV2(): boolean {
   return existsSync('/sys/fs/cgroup/cgroup.controllers');
 }
 
-function thresholdsOf(settings: KubeletSettings): readonly Threshold[] {
+function thresholdsOf(settings: KubeletSettings, fields: Readonly<Record<string, unknown>>): readonly Threshold[] {
+  // `settings` has the defaults in place of a missing field, where they would pass for the owner's.
+  const given = isRecord(fields['evictionHard'])
+    ? settings
+    : { ...settings, evictionHard: {}, mergeDefaultEvictionSettings: true };
   try {
-    return readThresholds(settings, kubeletConfiguration.evictionHard.readDefault());
+    return readThresholds(given, kubeletConfiguration.evictionHard.readDefault());
   } catch (error) {
     throw new ConfigError(`--config: ${errorMessage(error)}`);
   }

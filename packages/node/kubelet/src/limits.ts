@@ -106,11 +106,14 @@ export const terminationMessagesOfPodBytesMax = 12 * 1024;
 /** The interval of eviction checks, and the termination grace period of a hard eviction. */
 export const evictionCheckMs = 10_000;
 export const hardEvictionGraceSeconds = 1;
+/** The interval while a node has a substitute, or would meet a threshold within `approachingChecks` usual ones. Flotilla-specific. */
+export const urgentEvictionCheckMs = 1_000;
+export const approachingChecks = 4;
 /**
- * A substitute for a pod of a lost node: the interval of memory checks while one runs, its grace period when it is disrupted,
+ * A substitute for a pod of a lost node: its grace period when it is disrupted,
  * and the memory that it is expected to use if nothing says more. Flotilla-specific.
  */
-export const substituteLimits = { checkMs: 1_000, graceMs: 5_000, assumedBytes: 128 * 1024 * 1024 } as const;
+export const substituteLimits = { graceMs: 5_000, assumedBytes: 128 * 1024 * 1024 } as const;
 /** How long an eviction waits for the sizes of writable layers, which containerd measures every 10 s. Flotilla-specific. */
 export const layerStatsWait = { pollMs: 1_000, maxMs: 15_000 } as const;
 

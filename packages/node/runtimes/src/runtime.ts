@@ -120,6 +120,8 @@ export interface ContainerRuntime {
   removeImage(image: ImageSpec): Promise<void>;
   /** Deletes the selected images that no container uses; by default all, except recently pulled ones. */
   removeUnusedImages(selection?: ImageSelection): Promise<void>;
+  /** Makes each image garbage collection spare the images whose IDs the function returns. */
+  keepImages?(kept: () => Promise<ReadonlySet<string>>): void;
   /** Calls the listener with the reason and message of each warning from image garbage collection. */
   onCollectionWarning?(listener: (reason: string, message: string) => void): void;
   /** A directory on the image file system; undefined if the runtime has no images. */

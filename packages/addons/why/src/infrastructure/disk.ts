@@ -53,7 +53,8 @@ export function diskFull(view: View, node: Persisted<Node>): readonly Finding[] 
   const disk = isReady(node) ? view.disk(node) : undefined;
   const usage = disk && scarcest(disk);
   if (usage?.isFull !== true && pressure === undefined) return [];
-  const effect = pressure === undefined ? 'Image pulls, logs and writes to volumes fail.' : 'The node accepts no new pods.';
+  const effect =
+    pressure === undefined ? 'Image pulls, logs and writes to volumes fail.' : 'The node accepts no new pods, except consoles.';
   return [
     finding(node, {
       reason: pressure === undefined ? 'DiskFull' : 'DiskPressure',
@@ -84,6 +85,6 @@ function explain(node: string, usage: Usage | undefined): { readonly cause: stri
     return { cause: `The ${title} of node ${node} has ${isFull ? 'no' : 'few'} inodes left`, fix: inodesFix };
   return {
     cause: isFull ? `The ${title} of node ${node} is full` : `Node ${node} has DiskPressure: its ${title} is nearly full`,
-    fix: 'Free disk space on the node, or enlarge its disk. Volumes share it with images, logs and emptyDirs, and are not limited to their size.',
+    fix: 'Free disk space on the node, or enlarge its disk. To delete data from a volume, use "flotilla run deployment/NAME -- sh". Volumes share it with images, logs and emptyDirs, and are not limited to their size.',
   };
 }

@@ -59,6 +59,14 @@ test("only a console with a claim is tied to its workload's node", () => {
   assert.deepEqual(build({}).spec.affinity, {});
 });
 
+test("a console has its workload's tolerations, and may be scheduled to a node with a full disk", () => {
+  const { tolerations = [] } = build({}, {}, {}, { tolerations: [{ key: 'gpu' }] }).spec;
+  assert.deepEqual(
+    tolerations.map(({ key }) => key),
+    ['gpu', 'node.kubernetes.io/disk-pressure'],
+  );
+});
+
 test('the failure of an entrypoint that must be PID 1 names --no-entrypoint', () => {
   assert.match(entrypointHint(build({}), 100) ?? '', /--no-entrypoint/);
   assert.equal(entrypointHint(build({}), 1), undefined);

@@ -60,6 +60,11 @@ export function consolePodOf(release: Release, request: ConsoleRequest): Pod {
       ...spec,
       restartPolicy: 'Never',
       affinity: affinityOf(release),
+      // A console is how the owner deletes data from a full disk.
+      tolerations: [
+        ...(given.tolerations ?? []),
+        { key: 'node.kubernetes.io/disk-pressure', operator: 'Exists', effect: 'NoSchedule' },
+      ],
       // Nothing sets this condition, so a controller that does not know consoles sees an unready pod.
       readinessGates: [{ conditionType: consoleNames.label }],
       // As PID 1, a command without signal handlers would ignore Ctrl-C and the pod's deletion.

@@ -51,9 +51,12 @@ export function spareSpace(
   };
 }
 
-/** What the highest of the kubelet's default eviction thresholds keep free on a disk of this capacity. */
+/**
+ * What the kubelet's default eviction thresholds keep free on a disk of this capacity: enough for the store, and for a database's
+ * recovery. A very small disk keeps Kubernetes' shares.
+ */
 export function defaultReserve({ bytes, files }: DiskSpace): DiskSpace {
-  return { bytes: 0.15 * bytes, files: 0.05 * files };
+  return { bytes: Math.min(256 * 2 ** 20, 0.1 * bytes), files: Math.min(10_000, 0.05 * files) };
 }
 
 export function totalSpace(amounts: readonly DiskSpace[]): DiskSpace {

@@ -64,3 +64,9 @@ test('of a selection, new images are deleted only on request, and other images n
     planCollection(images, disk, diskPressurePolicy(policy, { ids: new Set(['recent', 'new']), includesRecent }), nowMs).remove;
   assert.deepEqual([removed(false), removed(true)], [['recent'], ['new', 'recent']]);
 });
+
+test('keeps the excepted images, even under disk pressure', () => {
+  const sparing = { ...diskPressurePolicy(policy), except: new Set(['oldest']) };
+  const { remove } = planCollection(images, { capacityBytes: 1000, availableBytes: 0 }, sparing, nowMs);
+  assert.deepEqual(remove, ['never-used', 'recent']);
+});

@@ -10,6 +10,8 @@ export interface CollectionPolicy {
   readonly imageMaximumGCAgeMs: number;
   /** If set, only images with these IDs are deleted. */
   readonly only?: ReadonlySet<string>;
+  /** Images with these IDs are never deleted. */
+  readonly except?: ReadonlySet<string> | undefined;
 }
 
 /** Some images, to be deleted unless a container uses them. */
@@ -59,7 +61,7 @@ export function planCollection(
   hasExpired = (expiryMs: number) => expiryMs < nowMs,
 ): CollectionPlan {
   const { imageGCHighThresholdPercent: high, imageGCLowThresholdPercent: low, imageMinimumGCAgeMs, imageMaximumGCAgeMs } = policy;
-  const selected = unused.filter(({ id }) => policy.only?.has(id) ?? true);
+  const selected = unused.filter(({ id }) => (policy.only?.has(id) ?? true) && !policy.except?.has(id));
   const oldestFirst = selected.sort((a, b) => a.lastUsedMs - b.lastUsedMs || a.addedMs - b.addedMs);
   const isTooOld = (image: CollectionCandidate) =>
     imageMaximumGCAgeMs > 0 && hasExpired(Math.max(image.lastUsedMs, image.addedMs) + imageMaximumGCAgeMs);

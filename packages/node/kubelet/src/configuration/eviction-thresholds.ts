@@ -1,4 +1,4 @@
-import { parseGoDuration, quantityValue } from '@flotilla/api';
+import { type DiskSpace, defaultReserve, noSpace, parseGoDuration, quantityValue } from '@flotilla/api';
 import type { KubeletSettings } from './kubelet-configuration.ts';
 
 /** Eviction signals, each with its node condition and the resource name used in messages. */
@@ -16,8 +16,8 @@ export type Signal = keyof typeof signals;
 export type PressureCondition = (typeof signals)[Signal]['condition'];
 export type StarvedResource = (typeof signals)[Signal]['resource'];
 
-/** An absolute quantity, or a fraction of the capacity. */
-type Amount = { readonly value: number } | { readonly fraction: number };
+/** An absolute quantity, a fraction of the capacity, or the default reserve of a disk. */
+type Amount = { readonly value: number } | { readonly fraction: number } | { readonly reserve: keyof DiskSpace };
 
 /** An eviction threshold. It is met when less than `least` is available. */
 export interface Threshold {
@@ -50,10 +50,14 @@ export function readThresholds(settings: EvictionSettings, defaults: Readonly<Re
     const signal = signalOf(name);
     if (text === '0%' || text === '100%') return []; // these values disable the threshold
     const reclaim = evictionMinimumReclaim[signal];
+    const { condition, resource } = signals[signal];
+    const isReserve = hard && condition === 'DiskPressure' && !Object.hasOwn(evictionHard, signal);
     return [
       {
         signal,
-        least: positive(text, `eviction threshold ${signal} must be positive: ${text}`),
+        least: isReserve
+          ? { reserve: resource === 'inodes' ? 'files' : 'bytes' }
+          : positive(text, `eviction threshold ${signal} must be positive: ${text}`),
         hard,
         graceMs: hard ? 0 : graceOf(signal, evictionSoftGracePeriod[signal]),
         minimumReclaim: reclaim === undefined ? undefined : amountOf(reclaim),
@@ -73,7 +77,13 @@ export function isDerivedSignal(name: string): boolean {
 }
 
 export function absoluteAmount(amount: Amount, capacity: number): number {
+  if ('reserve' in amount) return Math.floor(defaultReserve({ ...noSpace, [amount.reserve]: capacity })[amount.reserve]);
   return 'value' in amount ? amount.value : Math.floor(capacity * amount.fraction);
+}
+
+/** Whether it is a disk's default threshold, rather than one that the owner has set. */
+export function isDefaultReserve({ least }: Threshold): boolean {
+  return 'reserve' in least;
 }
 
 function signalOf(name: string): Signal {
@@ -87,7 +97,7 @@ function positive(text: string, problem: string): Amount {
   return amount;
 }
 
-function amountOf(text: string): Amount {
+function amountOf(text: string): Exclude<Amount, { reserve: unknown }> {
   return text.endsWith('%') ? { fraction: Number(text.slice(0, -1)) / 100 } : { value: quantityValue(text) };
 }
 

@@ -107,12 +107,13 @@ export const kubeletConfiguration = {
   containerLogMonitorInterval: duration('10s'),
 
   // Node-pressure eviction.
+  // The disks' thresholds are `defaultReserve`. Kubernetes' shares would stop a site on one machine while gigabytes are free.
   evictionHard: textMap({
-    'imagefs.available': '15%',
-    'imagefs.inodesFree': '5%',
+    'imagefs.available': '256Mi',
+    'imagefs.inodesFree': '10k',
     'memory.available': '100Mi',
-    'nodefs.available': '10%',
-    'nodefs.inodesFree': '5%',
+    'nodefs.available': '256Mi',
+    'nodefs.inodesFree': '10k',
   }),
   evictionSoft: textMap(),
   evictionSoftGracePeriod: textMap(),

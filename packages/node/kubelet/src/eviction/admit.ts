@@ -1,4 +1,4 @@
-import type { Pod } from '@flotilla/api';
+import { isConsolePod, type Pod } from '@flotilla/api';
 import { tolerates } from '@flotilla/controller-kit';
 import type { PressureCondition } from '../configuration/eviction-thresholds.ts';
 import type { AdmissionRejection } from '../pod-model/admission.ts';
@@ -8,7 +8,9 @@ const memoryTaint = { key: 'node.kubernetes.io/memory-pressure', effect: 'NoSche
 
 /** Rejects a pod while the node is under pressure, with Kubernetes' reason and message. */
 export function pressureRejection(pod: Pod, conditions: ReadonlySet<PressureCondition>): AdmissionRejection | undefined {
-  if (admits(pod, conditions)) return undefined;
+  // The owner needs a console to delete data from a full disk.
+  const applying = isConsolePod(pod) ? conditions.difference(new Set(['DiskPressure'])) : conditions;
+  if (admits(pod, applying)) return undefined;
   return { reason: 'Evicted', message: `The node had condition: [${[...conditions].join(' ')}]. ` };
 }
 

@@ -60,6 +60,29 @@ export function chooseVictim(shortage: DiskShortage): Victim | undefined {
   return largest === undefined ? chooseToStopGrowth(shortage) : { pod: largest, message: '' };
 }
 
+/**
+ * Chooses the pod to evict at a disk's default reserve: one that frees enough, or else one whose claim fills the disk.
+ * Any other eviction would take a service down for nothing, as when the host's own files fill the disk.
+ */
+export function chooseUsefulVictim(shortage: DiskShortage): Victim | undefined {
+  const { ranked, claims, usageOf, least } = shortage;
+  const holders = ranked.filter((pod) => usageOf(pod) >= least * significantFraction);
+  const [largest] = podsThatEndShortage({ ...shortage, ranked: holders }).toSorted((a, b) => usageOf(b) - usageOf(a));
+  if (largest !== undefined) return { pod: largest, message: '' };
+  return userOf(
+    claims.filter(({ fillsDisk }) => fillsDisk),
+    ranked,
+  );
+}
+
+function userOf(claims: readonly ClaimUsage[], ranked: readonly Pod[]): Victim | undefined {
+  for (const { podUids, message } of claims) {
+    const pod = ranked.find((candidate) => podUids.includes(podUid(candidate)));
+    if (pod !== undefined) return { pod, message };
+  }
+  return undefined;
+}
+
 /** The pods that Kubernetes would evict until the shortage ends. Empty if evicting all pods would not end it. */
 function podsThatEndShortage({ ranked, usageOf, available, least }: DiskShortage): readonly Pod[] {
   let freed = 0;
@@ -79,10 +102,9 @@ function chooseToStopGrowth({ ranked, claims, usageOf, available, least }: DiskS
   const largest = Math.max(significant, ...ranked.map(usageOf));
   const filling = claims.filter(({ fillsDisk }) => fillsDisk);
   const oversized = claims.filter(({ excess }) => excess >= largest).sort((a, b) => b.excess - a.excess);
-  for (const { podUids, message } of [...filling, ...oversized]) {
-    const pod = ranked.find((candidate) => podUids.includes(podUid(candidate)));
-    if (pod !== undefined) return { pod, message };
-  }
+  const user = userOf([...filling, ...oversized], ranked);
+  if (user !== undefined) return user;
+
   // While the cause is unknown, any claim may be it. If the disk keeps filling, the cause becomes known.
   const blamed = claims.reduce((sum, { fillsDisk, excess, used }) => sum + (fillsDisk === false ? excess : used), 0);
   const isExplained = blamed >= significant && available + blamed >= least;

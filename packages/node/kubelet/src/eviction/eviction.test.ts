@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Pod, PodSpec } from '@flotilla/api';
-import { substituteAnnotation } from '@flotilla/api';
+import { consoleNames, substituteAnnotation } from '@flotilla/api';
 import { ManualClock, silentLogger } from '@flotilla/base';
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import { type PressureCondition, readThresholds, type Signal, type Threshold } from '../configuration/eviction-thresholds.ts';
@@ -13,6 +13,7 @@ import { readMachine } from '../node/machine.ts';
 import type { Termination } from '../pods/pod-worker.ts';
 import { pressureRejection } from './admit.ts';
 import { claimUsage } from './claim-usage.ts';
+import { EvictedImages } from './evicted-images.ts';
 import { EvictionManager, type EvictionOptions } from './eviction-manager.ts';
 import { contentsOf, readSignals } from './node-signals.ts';
 import { measurePodUsage } from './pod-usage.ts';
@@ -468,6 +469,92 @@ for (const [gain, victims] of [
       onChange: () => assert.fail('the node reports a pressure'),
     });
     for (let check = 0; check < 3; check++) await manager.synchronize();
+    assert.deepEqual(evicted, victims);
+  });
+}
+
+const reserve = thresholds({ mergeDefaultEvictionSettings: true });
+const onDisk = (sizes: Record<string, number>) => async () =>
+  new Map(
+    Object.entries(sizes).map(([name, size]) => [
+      name,
+      { total: { ...use(0).total, 'ephemeral-storage': size * mebi }, containers: [] },
+    ]),
+  );
+
+for (const [title, options, victims] of [
+  ["the host's own files evict no pod", { uses: onDisk({ web: 2, db: 2 }) }, []],
+  ['a pod whose files end the shortage is evicted', { uses: onDisk({ web: 6, db: 2 }) }, ['web']],
+  ['a claim that fills the disk gets its pod evicted', { claims: fillingClaim }, ['db']],
+  [
+    'a large claim that has not grown does not',
+    { claims: async () => [{ used: 60 * mebi, excess: 50 * mebi, fillsDisk: false, podUids: ['db'], message: '' }] },
+    [],
+  ],
+] as const) {
+  test(`at the default reserve, ${title}`, async () => {
+    const { manager, evicted } = nodeWith({ 'nodefs.available': 5 }, { thresholds: reserve, ...options });
+    await manager.synchronize();
+    assert.deepEqual([evicted, [...manager.conditions]], [victims, ['DiskPressure']]);
+  });
+}
+
+test("at an owner's threshold, pods are evicted whatever fills the disk", async () => {
+  const { manager, evicted } = nodeWith({ 'nodefs.available': 5 }, { uses: onDisk({ web: 2, db: 1 }) });
+  await manager.synchronize();
+  assert.deepEqual(evicted, ['web']);
+});
+
+test('a console is admitted to a full disk, and is evicted only for its own files', async () => {
+  const plain = pod('db');
+  const console = { ...plain, metadata: { ...plain.metadata, labels: { [consoleNames.label]: 'main' } } };
+  assert.equal(pressureRejection(console, new Set(['DiskPressure'])), undefined);
+  assert.notEqual(pressureRejection(console, new Set(['DiskPressure', 'PIDPressure'])), undefined);
+  for (const [size, victims] of [
+    [0, []],
+    [6, ['db']],
+  ] as const) {
+    const { manager, evicted } = nodeWith(
+      { 'nodefs.available': 5 },
+      { pods: () => [console], claims: fillingClaim, uses: onDisk({ db: size }) },
+    );
+    await manager.synchronize();
+    assert.deepEqual(evicted, victims);
+  }
+});
+
+test('the image of an evicted pod with a claim stays until the pressure ends, also after a restart', async (t) => {
+  const dir = await mkdtemp(join(tmpdir(), 'flotilla-evicted-'));
+  t.after(() => rm(dir, { recursive: true }));
+  const runtime = { imageStatus: async () => ({ id: 'sha256:1', ref: '', sizeBytes: 1, names: [] }) };
+  const images = new EvictedImages(dir, runtime);
+  await images.add(pod('web'));
+  assert.equal((await images.kept(true)).size, 0);
+
+  await images.add(pod('db', { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] }));
+  assert.deepEqual([...(await new EvictedImages(dir, runtime).kept(true))], ['sha256:1']);
+  await images.kept(false);
+  assert.equal((await new EvictedImages(dir, runtime).kept(true)).size, 0);
+});
+
+for (const [lost, victims] of [
+  [20, ['web']],
+  [1, []],
+] as const) {
+  test(`a signal that falls ${lost > 1 ? 'fast is' : 'slowly is not'} read again before the next check`, async (t) => {
+    const free = { 'memory.available': 50 };
+    const { clock, manager, evicted } = nodeWith(free);
+    const pass = async (ms: number) => {
+      await new Promise(setImmediate);
+      clock.advance(ms);
+      await new Promise(setImmediate);
+    };
+    manager.run(t.signal).catch(() => {}); // It ends with the test's signal.
+    await pass(0);
+    free['memory.available'] -= lost;
+    await pass(10_000);
+    free['memory.available'] = 5;
+    await pass(1_000);
     assert.deepEqual(evicted, victims);
   });
 }

@@ -16,6 +16,7 @@ import type { PodWorkers } from '../pods/pod-workers.ts';
 import type { VolumeUsage } from '../volumes/volume-usage.ts';
 import { AllocatableEnforcer, withAllocatableThreshold } from './allocatable.ts';
 import { claimUsage } from './claim-usage.ts';
+import { EvictedImages } from './evicted-images.ts';
 import { EvictionManager } from './eviction-manager.ts';
 import { readSignals } from './node-signals.ts';
 import { measurePodUsage } from './pod-usage.ts';
@@ -68,6 +69,9 @@ export function createEvictionManager({ config, runtime, clock, log, recorder, e
   // A series must exist before its first eviction, or `rate()` misses that one.
   for (const signal of [...Object.keys(signals), ...storageSignals]) evictions.inc({ eviction_signal: signal }, 0);
 
+  const evictedImages = new EvictedImages(rootDir, runtime);
+  runtime.keepImages?.(() => evictedImages.kept(manager.conditions.has('DiskPressure')));
+
   let directories: readonly (string | undefined)[] | undefined;
   const { volumeUsage } = deps;
   const manager: EvictionManager = new EvictionManager({
@@ -109,6 +113,8 @@ export function createEvictionManager({ config, runtime, clock, log, recorder, e
     async terminate(pod, termination, signal, annotations) {
       evictions.inc({ eviction_signal: signal });
       events.record(pod, 'Warning', termination.reason, termination.message, undefined, annotations);
+      if (manager.conditions.has('DiskPressure'))
+        await evictedImages.add(pod).catch((err: unknown) => log.warn({ err }, 'failed to keep the images of an evicted pod'));
       await deps.workers().terminate(pod, termination);
     },
     recordNodeEvent,

@@ -5,6 +5,7 @@ import {
   signals,
   type Threshold,
 } from '../configuration/eviction-thresholds.ts';
+import { approachingChecks } from '../limits.ts';
 
 /** The available amount and the capacity of one eviction signal. */
 export interface Observation {
@@ -78,4 +79,13 @@ export function isMet({ signal, least, minimumReclaim }: Threshold, observations
   if (seen === undefined) return false; // the signal is unavailable on this node
   const margin = withReclaim && minimumReclaim !== undefined ? absoluteAmount(minimumReclaim, seen.capacity) : 0;
   return seen.available < absoluteAmount(least, seen.capacity) + margin;
+}
+
+/** Whether a threshold is not met yet, but would be within a few checks at the rate since the last one. */
+export function isApproaching({ signal, least }: Threshold, before: Observations, now: Observations): boolean {
+  const seen = now.get(signal);
+  if (seen === undefined) return false;
+  const spare = seen.available - absoluteAmount(least, seen.capacity);
+  const lost = (before.get(signal)?.available ?? 0) - seen.available;
+  return spare >= 0 && spare < approachingChecks * lost;
 }

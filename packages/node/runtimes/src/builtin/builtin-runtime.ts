@@ -309,6 +309,10 @@ export class BuiltinRuntime extends LocalRuntime {
     await this.#use.collect(diskPressurePolicy(this.#collection, selection));
   }
 
+  keepImages(kept: () => Promise<ReadonlySet<string>>): void {
+    this.#use.kept = kept;
+  }
+
   onCollectionWarning(listener: (reason: string, message: string) => void): void {
     this.#use.warnings.subscribe(listener);
   }

@@ -12,6 +12,7 @@ interface ImageUseOptions {
 /** Marks this node's images as in use in the shared store, and runs periodic image GC. */
 export class ImageUse {
   readonly warnings: CollectionWarnings;
+  kept: (() => Promise<ReadonlySet<string>>) | undefined;
   readonly #store: ImageStore;
   readonly #node: string;
   readonly #options: ImageUseOptions;
@@ -45,8 +46,8 @@ export class ImageUse {
     return told;
   }
 
-  collect(policy: CollectionPolicy): Promise<CollectionPlan> {
-    return this.#store.collect(policy, (name) => this.warnings.loadedImageDeleted(name));
+  async collect(policy: CollectionPolicy): Promise<CollectionPlan> {
+    return this.#store.collect({ ...policy, except: await this.kept?.() }, (name) => this.warnings.loadedImageDeleted(name));
   }
 
   close(): void {

@@ -324,6 +324,10 @@ export class CriRuntime implements ContainerRuntime {
     return this.#collector.collectAll(selection);
   }
 
+  keepImages(kept: () => Promise<ReadonlySet<string>>): void {
+    this.#collector.kept = kept;
+  }
+
   onCollectionWarning(listener: (reason: string, message: string) => void): void {
     this.#collector.warnings.subscribe(listener);
   }

@@ -25,6 +25,7 @@ export interface ImageCollectorOptions {
  */
 export class ImageCollector {
   readonly warnings: CollectionWarnings;
+  kept: (() => Promise<ReadonlySet<string>>) | undefined;
   readonly #options: ImageCollectorOptions;
   /** When each image was first seen and last seen in use. */
   readonly #seen = new Map<string, { readonly addedMs: number; readonly lastUsedMs: number }>();
@@ -76,7 +77,7 @@ export class ImageCollector {
     const path = imageFilesystems[0]?.fsId?.mountpoint;
     if (path === undefined) return [];
     const unused = seen.filter(({ stays }) => !stays);
-    const plan = planCollection(unused, await diskOf(path), policy, nowMs);
+    const plan = planCollection(unused, await diskOf(path), { ...policy, except: await this.kept?.() }, nowMs);
 
     const deleted: string[] = [];
     for (const id of plan.remove) {
