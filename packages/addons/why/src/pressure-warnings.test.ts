@@ -14,3 +14,11 @@ test('a Lease that was lost to slow responses is a warning for an hour', () => {
   assert.deepEqual(causesOf(lost, { namespace: 'kube-system' }, 3_600), []);
   assert.deepEqual(causesOf(lost, { namespace: 'shop' }), []);
 });
+
+test('the service whose memory grew is named, and one that was evicted without growing is not', () => {
+  const annotations = { grown_workload: 'Service worker' };
+  assert.deepEqual(causesOf({ reason: 'Evicted' }, { namespace: 'shop', annotations }), [
+    'Service worker in namespace shop grew until its node ran out of memory, and was evicted 1 time in the last hour',
+  ]);
+  assert.deepEqual(causesOf({ reason: 'Evicted' }, { namespace: 'shop' }), []);
+});

@@ -109,6 +109,15 @@ export const hardEvictionGraceSeconds = 1;
 /** The interval while a node has a substitute, or would meet a threshold within `approachingChecks` usual ones. Flotilla-specific. */
 export const urgentEvictionCheckMs = 1_000;
 export const approachingChecks = 4;
+/** How pods' usual memory is learned, and what counts as growth beyond it. Flotilla-specific. */
+export const memoryGrowth = {
+  readingsPerAge: 4,
+  periodMsMax: 60_000,
+  /** An older pod counts as this old, so that its usual memory still follows a lasting change. */
+  ageMsMax: 2 * 86_400_000,
+  bytesMin: 16 * 2 ** 20,
+  fractionMin: 0.1,
+} as const;
 /**
  * A substitute for a pod of a lost node: its grace period when it is disrupted,
  * and the memory that it is expected to use if nothing says more. Flotilla-specific.

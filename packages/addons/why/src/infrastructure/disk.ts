@@ -79,7 +79,7 @@ function explain(node: string, usage: Usage | undefined): { readonly cause: stri
   if (usage !== undefined && usage.usedFraction < warnAboveFraction)
     return {
       cause: `Node ${node} still has DiskPressure, although its disk has room`,
-      fix: "Wait: by default, the kubelet clears the condition five minutes after the shortage. If it stays, check the kubelet's eviction thresholds.",
+      fix: "Wait: by default, the kubelet clears the condition within 20 s of the shortage. If it stays, check the kubelet's eviction thresholds and evictionPressureTransitionPeriod.",
     };
   if (usage?.resource === 'inodes')
     return { cause: `The ${title} of node ${node} has ${isFull ? 'no' : 'few'} inodes left`, fix: inodesFix };

@@ -30,7 +30,9 @@ export function replacementBackoff(view: View, owner: Persisted, pods: readonly 
         last?.spec.nodeName && `Pod ${last.metadata.name} failed on node ${last.spec.nodeName}.`,
         `Its controller waits up to ${isDaemonSet ? 15 : 5} minutes between attempts.`,
       ],
-      fix: 'Remove the cause on the node, or correct the pod template, which ends the wait. If the template has a nodeName, use a nodeSelector instead, so that the scheduler checks the node.',
+      fix: detail?.includes('The node was low on resource')
+        ? 'Make it use less, or give it a limit; a release that changes it ends the wait. If it needs that much, use a larger machine.'
+        : 'Remove the cause on the node, or correct the pod template, which ends the wait. If the template has a nodeName, use a nodeSelector instead, so that the scheduler checks the node.',
       command: last && kubectlOn(last, 'describe'),
     }),
   ];

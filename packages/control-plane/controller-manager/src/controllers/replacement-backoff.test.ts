@@ -56,6 +56,25 @@ for (const [kind, controller, fields] of workloads) {
     assert.equal(running().length, 1);
   });
 
+  test(`a ${kind.kind} replaces an evicted pod immediately, and backs off if it is evicted again within half an hour`, async (t) => {
+    const { cluster, create, events, list, node } = await start(t, ready, controller);
+    const status = { phase: 'Failed', reason: 'Evicted', conditions: [{ type: 'DisruptionTarget', status: 'True' }] };
+    const secondsToReturn = async (ageMs: number) => {
+      await cluster.sleep(ageMs);
+      const before = node.created;
+      const pod = list<Pod>(kinds.pods).find((one) => one.status?.phase === 'Running') ?? assert.fail('no pod runs');
+      cluster.storage.update(kinds.pods, 'default', pod.metadata.name, { ...pod, status }, true);
+      let seconds = 0;
+      for (await cluster.sleep(5_000); node.created === before; seconds += 10) await cluster.sleep(10_000);
+      return seconds;
+    };
+    await create(kind, 'web', { spec });
+    const waits = [];
+    for (const ageMs of [600_000, 300_000, 300_000, 2_000_000]) waits.push(await secondsToReturn(ageMs));
+    assert.deepEqual(waits, [0, 40, 80, 0]);
+    assert.match(events(), /ReplacementBackOff: .*evicted repeatedly/);
+  });
+
   test(`a ${kind.kind} backs off while a taint evicts its pods`, async (t) => {
     const { cluster, create, events, node } = await start(t, { phase: 'Pending' }, controller, taintEvictionController);
     await create(kinds.nodes, 'n', { spec: { taints: [{ key: 'closed', effect: 'NoExecute' }] } });

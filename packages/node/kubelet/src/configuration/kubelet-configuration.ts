@@ -117,7 +117,8 @@ export const kubeletConfiguration = {
   }),
   evictionSoft: textMap(),
   evictionSoftGracePeriod: textMap(),
-  evictionPressureTransitionPeriod: duration('5m0s'),
+  // Five minutes in Kubernetes, where an evicted pod has other nodes. Controllers delay a pod that is evicted again.
+  evictionPressureTransitionPeriod: duration('10s'),
   evictionMaxPodGracePeriod: integer(0, count),
   evictionMinimumReclaim: textMap(),
   // False in Kubernetes, where setting one threshold turns the others off, and a disk then fills up unchecked.

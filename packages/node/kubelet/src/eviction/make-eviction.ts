@@ -18,8 +18,9 @@ import { AllocatableEnforcer, withAllocatableThreshold } from './allocatable.ts'
 import { claimUsage } from './claim-usage.ts';
 import { EvictedImages } from './evicted-images.ts';
 import { EvictionManager } from './eviction-manager.ts';
+import { MemoryGrowth } from './memory-growth.ts';
 import { readSignals } from './node-signals.ts';
-import { measurePodUsage } from './pod-usage.ts';
+import { measurePodUsage, memoryByPod } from './pod-usage.ts';
 import { storageSignals } from './storage-limits.ts';
 import { podsOverStorageLimit } from './storage-usage.ts';
 
@@ -72,6 +73,9 @@ export function createEvictionManager({ config, runtime, clock, log, recorder, e
   const evictedImages = new EvictedImages(rootDir, runtime);
   runtime.keepImages?.(() => evictedImages.kept(manager.conditions.has('DiskPressure')));
 
+  const growth = new MemoryGrowth(clock);
+  const usageDeps = { runtime, clock, foldersOf, growth };
+
   let directories: readonly (string | undefined)[] | undefined;
   const { volumeUsage } = deps;
   const manager: EvictionManager = new EvictionManager({
@@ -92,7 +96,13 @@ export function createEvictionManager({ config, runtime, clock, log, recorder, e
       return readSignals({ machine, rootDir, imageDir, layerDir, allocatableMemory: await allocatable.check(machine) });
     },
     pods: () => deps.workers().active(),
-    uses: (pods, resource, disk) => measurePodUsage({ runtime, clock, foldersOf }, pods, resource, disk),
+    uses: (pods, resource, disk) => measurePodUsage(usageDeps, pods, resource, disk),
+    async recordMemory() {
+      const pods = deps.workers().active();
+      await growth
+        .record(pods, () => memoryByPod(usageDeps, pods))
+        .catch((error: unknown) => log.debug({ error: errorMessage(error) }, 'failed to measure the memory of pods'));
+    },
     async claims(resource, least) {
       const machine = await deps.readMachine(rootDir);
       const measured = new AbortController();

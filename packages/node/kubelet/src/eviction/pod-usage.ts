@@ -4,12 +4,14 @@ import type { ContainerRuntime, ContainerStats, DiskUsage } from '@flotilla/runt
 import type { StarvedResource } from '../configuration/eviction-thresholds.ts';
 import { layerStatsWait } from '../limits.ts';
 import { directoryUsage, ignoreHang, noDiskUsage, writableLayerUsage } from '../volumes/disk-usage.ts';
+import type { MemoryGrowth } from './memory-growth.ts';
 import { type DiskContents, wholeDisk } from './node-signals.ts';
 import type { PodUsage } from './rank.ts';
 
 export interface PodUsageDeps {
   readonly runtime: ContainerRuntime;
   readonly clock: Clock;
+  readonly growth?: MemoryGrowth;
   /** The pod's paths on the node's disk outside its writable layers: volumes and logs. */
   foldersOf(pod: Pod): readonly string[];
 }
@@ -20,7 +22,7 @@ export interface PodUsageDeps {
  * @param disk the contents of the file system under pressure
  */
 export async function measurePodUsage(
-  { runtime, clock, foldersOf }: PodUsageDeps,
+  { runtime, clock, growth, foldersOf }: PodUsageDeps,
   pods: readonly Pod[],
   resource: StarvedResource,
   disk: DiskContents = wholeDisk,
@@ -46,9 +48,18 @@ export async function measurePodUsage(
         ? await Promise.all(foldersOf(pod).map(async (dir) => (await directoryUsage(dir).catch(ignoreHang)) ?? noDiskUsage))
         : [];
     const total = [...own.map(({ use }) => use), ...shared.map(onDisk)].reduce(add, onDisk(noDiskUsage));
-    uses.set(uid, { containers: own, total: { ...total, memory: podMemory?.get(uid) ?? total.memory } });
+    const memory = podMemory?.get(uid) ?? total.memory;
+    const grownBytes = resource === 'memory' ? growth?.grownBytes(pod, memory) : undefined;
+    uses.set(uid, { containers: own, total: { ...total, memory }, ...(grownBytes && { grownBytes }) });
   }
   return uses;
+}
+
+/** The memory in `measurePodUsage`, by pod UID. Where pods have cgroups, it is cheaper to read. */
+export async function memoryByPod(deps: PodUsageDeps, pods: readonly Pod[]): Promise<ReadonlyMap<string, number>> {
+  const ofCgroups = await deps.runtime.memoryBytesByPod?.();
+  if (ofCgroups !== undefined && ofCgroups.size > 0) return ofCgroups;
+  return new Map((await measurePodUsage(deps, pods, 'memory')).entries().map(([uid, { total }]) => [uid, total.memory]));
 }
 
 /**

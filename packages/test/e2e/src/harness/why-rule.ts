@@ -20,7 +20,7 @@ export interface WhyFinding {
   readonly fix: { readonly command?: string };
 }
 
-/** A node accepts no pods for five minutes after its disk has space again, and evicted pods stay until they are deleted. */
+/** A node accepts no pods for some seconds after its disk has space again, and evicted pods stay until they are deleted. */
 const outlastsRepair = ({ reason }: WhyFinding) => reason === 'DiskPressure' || reason === 'Evicted';
 
 const causesOf = (findings: readonly WhyFinding[]) => findings.map(({ cause }) => cause).join('\n');

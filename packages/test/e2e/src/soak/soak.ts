@@ -10,8 +10,8 @@ import { nodes } from './soak-cluster.ts';
 import type { Workload } from './workload.ts';
 
 /**
- * How long the cluster may take to converge. A node keeps its disk-pressure taint for five minutes, and the
- * backoff of a DaemonSet whose pods it rejected can add as much.
+ * How long the cluster may take to converge. The backoff of an evicted pod lasts up to five minutes, and
+ * that of a DaemonSet whose pods a node rejected can add as much.
  */
 const convergenceMs = 12 * 60_000;
 /**

@@ -1,5 +1,6 @@
 import {
   equalJson,
+  isSubstitute,
   type KubernetesObject,
   type Persisted,
   type Pod,
@@ -21,6 +22,8 @@ const firstDelayMs = 1_000;
 const delayMaxMs = 5 * 60_000;
 /** The backoff is reset if no pod fails early for this long after the last delay. */
 const resetAfterMs = 2 * earlyMs;
+/** A pod that its node evicts for a shortage returns immediately once. A leak takes a while to cause the next one, at any age. */
+const evictions = { firstDelayMs: 40_000, resetAfterMs: 30 * 60_000 } as const;
 
 interface Workload extends KubernetesObject {
   readonly spec?: { readonly template?: PodTemplateSpec };
@@ -30,6 +33,8 @@ interface Workload extends KubernetesObject {
 interface Streak {
   readonly template: PodTemplateSpec | undefined;
   readonly attempts: number;
+  /** The attempts that ended in an eviction. They are counted apart, and each starts `attempts` again. */
+  readonly evicted: number;
   /** The end of the delay, on the monotonic clock. */
   readonly untilMs: number;
   /** The names of the pods that failed in the last attempt. */
@@ -45,8 +50,8 @@ export interface DelayedPods {
 }
 
 /**
- * Exponential backoff for replacing pods that fail right after their creation. It counts attempts, not pods, so that many
- * pods that fail together are one failure. Construct it before declaring the controller, so that it sees a failure first.
+ * Exponential backoff for replacing pods that fail right after their creation, or are evicted repeatedly. It counts attempts, not
+ * pods, so that many pods that fail together are one failure. Construct it before declaring the controller, so that it sees a failure first.
  */
 export class ReplacementBackoff<O extends Workload> {
   readonly #pods: OwnedPods<O>;
@@ -87,7 +92,9 @@ export class ReplacementBackoff<O extends Workload> {
 
   #observeFailure(pod: Persisted<Pod>): void {
     const failure = failureOf(pod);
-    if (failure === undefined || this.#clock.wallMs() - Date.parse(pod.metadata.creationTimestamp) > earlyMs) return;
+    if (failure === undefined) return;
+    const isEvicted = isEvictedForShortage(pod);
+    if (!isEvicted && this.#clock.wallMs() - Date.parse(pod.metadata.creationTimestamp) > earlyMs) return;
     const owner = this.#ownerOf(pod);
     if (owner === undefined) return;
     // A substitute that finds no room must not delay the replacement of a replica.
@@ -99,11 +106,13 @@ export class ReplacementBackoff<O extends Workload> {
       last.failed.add(pod.metadata.name);
       return;
     }
-    const attempts = (last?.attempts ?? 0) + 1;
-    const delayMs = delayAfter(attempts);
+    const attempts = isEvicted ? 0 : (last?.attempts ?? 0) + 1;
+    const evicted = (last?.evicted ?? 0) + Number(isEvicted);
+    const delayMs = isEvicted ? delayAfterEvictions(evicted) : delayAfter(attempts);
     this.#streaks.set(keyOf(owner), {
       template: owner.spec?.template,
       attempts,
+      evicted,
       untilMs: this.#clock.monotonicMs() + delayMs,
       failed: new Set([pod.metadata.name]),
       retries: new Set(),
@@ -112,14 +121,14 @@ export class ReplacementBackoff<O extends Workload> {
       this.#recorder.warning(
         owner,
         'ReplacementBackOff',
-        `Back-off replacing pods that fail right after their creation: ${failure}`,
+        `Back-off replacing pods that ${isEvicted ? 'are evicted repeatedly' : 'fail right after their creation'}: ${failure}`,
       );
   }
 
   #streakOf(owner: Persisted<O>): Streak | undefined {
     const streak = this.#streaks.get(keyOf(owner));
     if (streak === undefined) return undefined;
-    const isRecent = this.#clock.monotonicMs() < streak.untilMs + resetAfterMs;
+    const isRecent = this.#clock.monotonicMs() < streak.untilMs + (streak.evicted > 0 ? evictions.resetAfterMs : resetAfterMs);
     if (isRecent && equalJson(streak.template, owner.spec?.template)) return streak;
     this.#streaks.delete(keyOf(owner));
     return undefined;
@@ -134,6 +143,15 @@ export class ReplacementBackoff<O extends Workload> {
 function delayAfter(attempts: number): number {
   if (attempts <= immediateReplacements) return 0;
   return Math.min(delayMaxMs, firstDelayMs * 2 ** (attempts - immediateReplacements - 1));
+}
+
+function delayAfterEvictions(count: number): number {
+  return count < 2 ? 0 : Math.min(delayMaxMs, evictions.firstDelayMs * 2 ** (count - 2));
+}
+
+/** A pod that its node rejects, or evicts for its own limit, has the same reason, but is no disruption target. */
+function isEvictedForShortage(pod: Pod): boolean {
+  return pod.status?.reason === 'Evicted' && podCondition(pod, 'DisruptionTarget')?.status === 'True' && !isSubstitute(pod);
 }
 
 /** Why a pod is lost. Undefined if it is not, or if a client deleted it, which also makes it terminal. */

@@ -15,7 +15,6 @@ const settings = [
   'etcdArgs.snapshot-count=500',
   'etcdArgs.snapshot-schedule-interval=3m',
   'etcdArgs.quota-backend-bytes=16777216',
-  'kubelet.evictionPressureTransitionPeriod=15s',
 ];
 
 export async function shortenIntervals({ cluster }: Pick<Site, 'cluster'>): Promise<void> {
