@@ -39,7 +39,7 @@ export class LeaseRenewals {
     const old = this.#seen.get(metadata.name);
     if (old !== undefined && old.renewTime === spec?.renewTime) return;
     const atMs = this.#clock.monotonicMs();
-    if (this.#isOutage()) this.#outageEndMs = atMs;
+    if (this.isOutage()) this.#outageEndMs = atMs;
     this.#latestMs = atMs;
     this.#seen.set(metadata.name, { renewTime: spec?.renewTime, atMs });
   }
@@ -63,11 +63,12 @@ export class LeaseRenewals {
   /** It is 0 for a node without a Lease, and during an outage, after which it starts again. */
   silentMs(nodeName: string): number {
     const seen = this.#seen.get(nodeName);
-    if (seen === undefined || this.#isOutage()) return 0;
+    if (seen === undefined || this.isOutage()) return 0;
     return this.#clock.monotonicMs() - Math.max(seen.atMs, this.#outageEndMs);
   }
 
-  #isOutage(): boolean {
+  /** Whether no node renews its Lease. */
+  isOutage(): boolean {
     return this.#clock.monotonicMs() - this.#latestMs > outageMs;
   }
 }

@@ -5,6 +5,7 @@ import { childOf, identify, type ProcessIdentity, type ProcessSpec, signalProces
 import { isDiskFull } from '@flotilla/system';
 import { childPollMs, restartBackoff, restartResetMs, stopGraceMs } from '../limits.ts';
 import type { Sandbox, Sandboxes } from '../sandbox/sandboxes.ts';
+import { prioritize } from './cpu-priority.ts';
 import { mallocSettings, withNodeFlags } from './node-flags.ts';
 import { writePidFile } from './pid-file.ts';
 import { openSocketsFor } from './socket-opener.ts';
@@ -174,7 +175,9 @@ export class ManagedProcess {
 
   #spawnChild(sandbox?: Sandbox): void {
     const { pid } = this.#spawn(sandbox?.prefix ?? [], sandbox?.env);
-    if (pid !== undefined) this.#recordStart(identify(pid));
+    if (pid === undefined) return;
+    if (this.#deps.sandboxes !== undefined) prioritize(this.spec, pid, this.#deps.log);
+    this.#recordStart(identify(pid));
   }
 
   /** Spawns the process through nsenter, and polls for nsenter's child to get the real PID. */

@@ -113,6 +113,23 @@ for (const [what, heartbeat] of [
   });
 }
 
+for (const [peers, readMs, status] of [
+  [[], 3_000, 'True'],
+  [[], 100, 'Unknown'],
+  [[node('b', ready)], 3_000, 'Unknown'],
+] as const) {
+  test(`a silent node with ${peers.length} peers has Ready=${status} if a read takes ${readMs} ms`, async (t) => {
+    const api = setUp(t, 50, undefined, peers);
+    const get = api.nodeClient.get.bind(api.nodeClient);
+    t.mock.method(api.nodeClient, 'get', (...args: Parameters<typeof get>) => {
+      api.clock.advance(readMs);
+      return get(...args);
+    });
+    await api.run();
+    assert.equal(readyStatusOf(api.node()), status);
+  });
+}
+
 test('a node does not become Unknown while the read of its Lease fails', async (t) => {
   const { run, reject, writes } = setUp(t, 50);
   reject('GET leases', 'Conflict');

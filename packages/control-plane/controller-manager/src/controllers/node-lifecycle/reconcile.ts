@@ -30,6 +30,9 @@ import type { Heartbeats } from './heartbeats.ts';
 import type { LostNodes } from './lost-nodes.ts';
 import { hasPostedStatus, isEvicting, planLabels, planTaints, readyStatusOf, unknownConditions } from './plan.ts';
 
+/** Two reads that take this long show an API at which a kubelet's renewals can time out. */
+const slowReadsMs = 2_000;
+
 export interface NodeLifecycleDeps {
   readonly nodes: ObjectReader<Node>;
   readonly pods: ObjectReader<Pod>;
@@ -61,7 +64,13 @@ export async function reconcile(name: string, deps: NodeLifecycleDeps, signal: A
   const isSilent = graceLeftMs <= 0;
   const conditions = isSilent ? unknownConditions(node, deps.clock.wallMs()) : undefined;
   if (conditions !== undefined) {
+    const readMs = deps.clock.monotonicMs();
     if (await hasLiveHeartbeat(node, deps, signal)) return { requeueAfterMs: deps.periodMs };
+    // If the API is slow and no node gets through, the silence says nothing of this one. A single machine would lose its site.
+    if (deps.clock.monotonicMs() - readMs >= slowReadsMs && deps.renewals.isOutage()) {
+      deps.heartbeats.restart();
+      return { requeueAfterMs: deps.periodMs };
+    }
     // Taints and pods follow when the watch shows this write. Kubernetes does both in one pass.
     await markUnknown(node, conditions, silentMs, deps, signal);
     return done; // the status update requeues the node
