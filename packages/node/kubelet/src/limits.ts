@@ -109,6 +109,8 @@ export const hardEvictionGraceSeconds = 1;
 /** The interval while a node has a substitute, or would meet a threshold within `approachingChecks` usual ones. Flotilla-specific. */
 export const urgentEvictionCheckMs = 1_000;
 export const approachingChecks = 4;
+/** The files that hold 8 MiB for a console, and the free space from which they are created. Flotilla-specific. */
+export const consoleRoom = { files: 128, fileBytes: 64 * 1024, availableBytesMin: 64 * 2 ** 20 } as const;
 /** How pods' usual memory is learned, and what counts as growth beyond it. Flotilla-specific. */
 export const memoryGrowth = {
   readingsPerAge: 4,

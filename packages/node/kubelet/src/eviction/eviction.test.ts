@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,6 +13,7 @@ import { readMachine } from '../node/machine.ts';
 import type { Termination } from '../pods/pod-worker.ts';
 import { pressureRejection } from './admit.ts';
 import { claimUsage } from './claim-usage.ts';
+import { ConsoleRoom } from './console-room.ts';
 import { EvictedImages } from './evicted-images.ts';
 import { EvictionManager, type EvictionOptions } from './eviction-manager.ts';
 import { contentsOf, readSignals } from './node-signals.ts';
@@ -521,6 +522,24 @@ test('a console is admitted to a full disk, and is evicted only for its own file
     await manager.synchronize();
     assert.deepEqual(evicted, victims);
   }
+});
+
+test('room is held while the disk can spare it, and released only for a console under disk pressure', async (t) => {
+  const dir = await mkdtemp(join(tmpdir(), 'flotilla-console-'));
+  t.after(() => rm(dir, { recursive: true }));
+  const room = new ConsoleRoom(dir, silentLogger);
+  const isHeld = () => existsSync(join(dir, 'console-room/127'));
+  await room.hold(mebi);
+  assert.equal(isHeld(), false);
+
+  await room.hold(1_000 * mebi);
+  const { manager } = nodeWith({ 'nodefs.available': 5 }, { makeRoomForConsole: () => room.release() });
+  const console = { ...pod('db'), metadata: { labels: { [consoleNames.label]: 'main' } } };
+  manager.admit(console);
+  await manager.synchronize();
+  assert.equal(manager.admit(pod('web'))?.reason, 'Evicted');
+  assert.equal(isHeld(), true);
+  assert.deepEqual([manager.admit(console), isHeld()], [undefined, false]);
 });
 
 test('the image of an evicted pod with a claim stays until the pressure ends, also after a restart', async (t) => {

@@ -16,6 +16,7 @@ import type { PodWorkers } from '../pods/pod-workers.ts';
 import type { VolumeUsage } from '../volumes/volume-usage.ts';
 import { AllocatableEnforcer, withAllocatableThreshold } from './allocatable.ts';
 import { claimUsage } from './claim-usage.ts';
+import { ConsoleRoom } from './console-room.ts';
 import { EvictedImages } from './evicted-images.ts';
 import { EvictionManager } from './eviction-manager.ts';
 import { MemoryGrowth } from './memory-growth.ts';
@@ -70,6 +71,8 @@ export function createEvictionManager({ config, runtime, clock, log, recorder, e
   // A series must exist before its first eviction, or `rate()` misses that one.
   for (const signal of [...Object.keys(signals), ...storageSignals]) evictions.inc({ eviction_signal: signal }, 0);
 
+  const guardsDisk = thresholds.some(({ signal }) => signals[signal].condition === 'DiskPressure');
+  const consoleRoom = guardsDisk ? new ConsoleRoom(rootDir, log) : undefined;
   const evictedImages = new EvictedImages(rootDir, runtime);
   runtime.keepImages?.(() => evictedImages.kept(manager.conditions.has('DiskPressure')));
 
@@ -92,7 +95,9 @@ export function createEvictionManager({ config, runtime, clock, log, recorder, e
       });
       const [imageDir, layerDir] = directories ?? [];
       const machine = await deps.readMachine(rootDir);
-      void volumeUsage.refresh(machine, manager.conditions.has('DiskPressure'));
+      const hasDiskPressure = manager.conditions.has('DiskPressure');
+      void volumeUsage.refresh(machine, hasDiskPressure);
+      if (!hasDiskPressure) void consoleRoom?.hold(machine.diskAvailableBytes);
       return readSignals({ machine, rootDir, imageDir, layerDir, allocatableMemory: await allocatable.check(machine) });
     },
     pods: () => deps.workers().active(),
@@ -127,6 +132,7 @@ export function createEvictionManager({ config, runtime, clock, log, recorder, e
         await evictedImages.add(pod).catch((err: unknown) => log.warn({ err }, 'failed to keep the images of an evicted pod'));
       await deps.workers().terminate(pod, termination);
     },
+    makeRoomForConsole: () => consoleRoom?.release(),
     recordNodeEvent,
     onChange: deps.onChange,
   });

@@ -1,7 +1,6 @@
 import { resourceTypes } from '@flotilla/api';
 import type { BackupHolds } from '../backup/backup-holds.ts';
 import type { DeviceManager } from '../devices/device-manager.ts';
-import { pressureRejection } from '../eviction/admit.ts';
 import type { EvictionManager } from '../eviction/eviction-manager.ts';
 import { SubstituteRoom } from '../eviction/substitute-room.ts';
 import type { LoadedImages } from '../images/loaded-images.ts';
@@ -131,7 +130,7 @@ export function createWorkers(context: KubeletContext, parts: WorkerParts): PodW
     fetchNode: () => client.resource(resourceTypes.nodes).get(config.nodeName),
     ruleRefusal: (pod) =>
       (parts.shutdown.hasBegun ? shutdownRejection : undefined) ??
-      pressureRejection(pod, parts.eviction.conditions) ??
+      parts.eviction.admit(pod) ??
       sysctlRejection(pod, settings.allowedUnsafeSysctls),
     expects: (uid) => context.sources().staticPods.has(uid),
     finished: (uid) => context.sources().staticPods.finished(uid),
