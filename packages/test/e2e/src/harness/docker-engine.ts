@@ -39,6 +39,8 @@ export class DockerEngine {
   readonly #dockerd: string;
   readonly #mirror: string | undefined;
   #daemon: ChildProcess | undefined;
+  #hasOwnDisk = false;
+  readonly dataDirectory = join(this.#directory, 'data');
   /** Points the `docker` command to this engine and to the Compose and Buildx plugins on PATH. */
   readonly env = {
     DOCKER_HOST: `unix://${join(this.#directory, 'docker.sock')}`,
@@ -74,6 +76,21 @@ export class DockerEngine {
     writeFileSync(join(directory, 'cpu.shares'), '3072');
   }
 
+  /** Gives the engine a file system of 8 GiB, like that of `TestMachines.useBlockDevice`. Call it before `start`. */
+  async useSmallDisk(): Promise<void> {
+    const script = 'mkdir "$0"; mkfs.ext4 -q "$0.img" 8G; mount -o loop "$0.img" "$0"';
+    await output('sh', ['-ec', script, this.dataDirectory]);
+    this.#hasOwnDisk = true;
+  }
+
+  /** Limits the memory of all containers together. */
+  limitMemory(bytes: number): void {
+    const isV1 = existsSync('/sys/fs/cgroup/memory/memory.limit_in_bytes');
+    const directory = join('/sys/fs/cgroup', isV1 ? 'memory' : '', this.#cgroupParent, this.#cgroup);
+    mkdirSync(directory, { recursive: true });
+    writeFileSync(join(directory, isV1 ? 'memory.limit_in_bytes' : 'memory.max'), String(bytes));
+  }
+
   /**
    * Starts or restarts the engine; images and the build cache persist.
    * @param network `host` is for builds that download packages, and changes no network setting; `test` is for running containers
@@ -83,7 +100,7 @@ export class DockerEngine {
     const path = (name: string): string => join(this.#directory, name);
     const flags = [
       `--config-file=${path('daemon.json')}`,
-      `--data-root=${path('data')}`,
+      `--data-root=${this.dataDirectory}`,
       `--exec-root=${path('exec')}`,
       `--pidfile=${path('pid')}`,
       `--host=${this.env.DOCKER_HOST}`,
@@ -116,6 +133,7 @@ export class DockerEngine {
   /** Stops the engine and deletes its data. */
   async remove(): Promise<void> {
     await this.#stop();
+    if (this.#hasOwnDisk) await eventually('the disk is unmounted', () => output('umount', [this.dataDirectory]));
     for (const path of [this.#directory, ...this.#created]) rmSync(path, { recursive: true, force: true });
     const cgroups = ['/sys/fs/cgroup', '-ignore_readdir_race', '-depth', '-path', `*/${this.#cgroup}*`, '-type', 'd'];
     await eventually('the cgroups are removed', () => output('find', [...cgroups, '-delete']));
