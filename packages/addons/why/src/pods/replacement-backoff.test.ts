@@ -30,6 +30,18 @@ test('a workload in backoff is named with the cause of its failures', () => {
   ]);
 });
 
+test('a workload that is evicted repeatedly is told to use less', () => {
+  const owner = make('ReplicaSet', 'web');
+  const message = 'Back-off replacing pods that are evicted repeatedly: Evicted: The node was low on resource: memory.';
+  const event = make('Event', 'e', {
+    involvedObject: { uid: 'web' },
+    reason: 'ReplacementBackOff',
+    message,
+    lastTimestamp: ago(5),
+  });
+  assert.match(JSON.stringify(analyseReplicated(viewOf([owner, event]), owner).findings), /low on resource.*Make it use less/);
+});
+
 test('an ordinary replacement, and a backoff that has ended, are not named', () => {
   assert.deepEqual(causes('ReplicaSet', 'SuccessfulCreate', 1, failed), []);
   assert.deepEqual(causes('DaemonSet', 'FailedDaemonPod', 1), []);

@@ -51,7 +51,8 @@ export interface DelayedPods {
 
 /**
  * Exponential backoff for replacing pods that fail right after their creation, or are evicted repeatedly. It counts attempts, not
- * pods, so that many pods that fail together are one failure. Construct it before declaring the controller, so that it sees a failure first.
+ * pods, so that many pods that fail together are one failure. Construct it before declaring the controller, so that it sees a
+ * failure first.
  */
 export class ReplacementBackoff<O extends Workload> {
   readonly #pods: OwnedPods<O>;
@@ -68,7 +69,8 @@ export class ReplacementBackoff<O extends Workload> {
     informer.addHandler({
       added: (pod) => {
         this.#observeCreation(pod);
-        this.#observeFailure(pod);
+        // An old pod is new only to this process, and may have been evicted long ago.
+        if (this.#isYoung(pod)) this.#observeFailure(pod);
       },
       updated: (before, pod) => {
         if (failureOf(before) === undefined) this.#observeFailure(pod);
@@ -94,7 +96,7 @@ export class ReplacementBackoff<O extends Workload> {
     const failure = failureOf(pod);
     if (failure === undefined) return;
     const isEvicted = isEvictedForShortage(pod);
-    if (!isEvicted && this.#clock.wallMs() - Date.parse(pod.metadata.creationTimestamp) > earlyMs) return;
+    if (!isEvicted && !this.#isYoung(pod)) return;
     const owner = this.#ownerOf(pod);
     if (owner === undefined) return;
     // A substitute that finds no room must not delay the replacement of a replica.
@@ -123,6 +125,10 @@ export class ReplacementBackoff<O extends Workload> {
         'ReplacementBackOff',
         `Back-off replacing pods that ${isEvicted ? 'are evicted repeatedly' : 'fail right after their creation'}: ${failure}`,
       );
+  }
+
+  #isYoung({ metadata }: Persisted<Pod>): boolean {
+    return this.#clock.wallMs() - Date.parse(metadata.creationTimestamp) <= earlyMs;
   }
 
   #streakOf(owner: Persisted<O>): Streak | undefined {
