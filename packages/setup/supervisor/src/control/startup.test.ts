@@ -1,13 +1,14 @@
 // @test bundle
 
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
+import fs, { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { StateDir } from '@flotilla/cluster';
+import { mockBuiltin } from '@flotilla/testing';
 import type { ProcessStatus } from '../supervisor.ts';
-import { processCause, startupFailure } from './startup.ts';
+import { processCause, processMilestones, startupFailure } from './startup.ts';
 
 test('processCause quotes the last logged problem of a restarting process, or else of the first unhealthy one', () => {
   const state = new StateDir(mkdtempSync(join(tmpdir(), 'flotilla-startup-')));
@@ -40,4 +41,15 @@ test('an import that keeps failing beside a healthy store ends the wait with its
   assert.equal(startupFailure(state, processes({}, false), 4), undefined);
   for (const change of [{ failures: 2 }, { error: undefined }, { task: 'review-restore' }])
     assert.equal(startupFailure(state, processes(change), 4), undefined);
+});
+
+test('a healthy process makes progress while it waits for a CPU, but not while it only runs', (t) => {
+  let schedstat = '';
+  mockBuiltin(t, fs, 'readFileSync', () => schedstat);
+  const milestoneAfter = (runningSeconds: number, waitingSeconds: number) => {
+    schedstat = `${runningSeconds * 1e9} ${waitingSeconds * 1e9} 1`;
+    return processMilestones([{ name: 'scheduler', healthy: true, pid: 1 } as ProcessStatus]).join();
+  };
+  assert.equal(milestoneAfter(60, 1), milestoneAfter(1, 1));
+  assert.notEqual(milestoneAfter(1, 6), milestoneAfter(1, 1));
 });

@@ -1,7 +1,7 @@
 // @test tier=release cluster=large
 
 import assert from 'node:assert/strict';
-import { chownSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { chownSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir, totalmem } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
@@ -109,6 +109,10 @@ async function evictedServices(): Promise<readonly string[]> {
   return [...new Set(pods.match(/\b(db|web|worker)(?=-)/g))];
 }
 
+async function processesOfMachine(): Promise<readonly { name: string; pid: number; restarts: number }[]> {
+  return JSON.parse(await machines.output('vm', 'flotilla', 'status', '-o', 'json')).processes;
+}
+
 async function startDocker(): Promise<void> {
   const { layer, Env } = await postgresLayer(folder);
   mkdirSync(join(layer, 'app/cgi-bin'), { recursive: true });
@@ -211,10 +215,18 @@ test("the worker's temporary files fill the disk", async (t) => {
   assert.deepEqual(await evictedServices(), ['worker']);
 });
 
-test('no daemon has restarted', async () => {
-  const { processes } = JSON.parse(await machines.output('vm', 'flotilla', 'status', '-o', 'json'));
+test('leaders that get no CPU time lose their Leases and lead again, and no daemon has restarted', async () => {
+  const leaders = (await processesOfMachine()).filter(({ name }) => ['scheduler', 'controller-manager'].includes(name));
+  const pids = leaders.map(({ pid }) => pid).join(' ');
+  // This outlasts even the Lease that they hold on a slow machine.
+  await machines.output('vm', 'sh', '-c', `kill -STOP ${pids}; sleep 60; kill -CONT ${pids}`);
+  await sh('kubectl -n shop rollout restart deployment/worker; kubectl -n shop rollout status deployment/worker --timeout=2m');
+  for (const { name } of leaders)
+    assert.match(readFileSync(join(machines.stateDir('vm'), 'logs', `${name}.log`), 'utf8'), /waiting for the lease again/);
+
+  const processes = await processesOfMachine();
   assert.deepEqual(
-    processes.filter(({ restarts }: { restarts: number }) => restarts > 0),
+    processes.filter(({ restarts }) => restarts > 0),
     [],
   );
 });

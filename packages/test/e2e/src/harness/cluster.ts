@@ -169,7 +169,7 @@ export class TestCluster {
         if (sick.length > 0) throw new Error(sick.map(({ name }) => name).join(', '));
       },
       90_000,
-    ); // The timeout is long, because a process that lost its leader Lease exits and restarts after a backoff.
+    ); // The timeout is long, because a process that has exited restarts after a backoff.
   }
 
   /**
