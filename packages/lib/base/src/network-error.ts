@@ -21,6 +21,9 @@ export function networkErrorText(error: unknown, host?: string): string {
   const { code, address, port, hostname } = first as Error & ConnectionProblem;
   const target = host === undefined ? targetText(address, port) : ` ${hasPort(host) ? host : `${host}:443`}`;
   const name = host?.replace(/:\d+$/, '') ?? hostname;
+  // A server that ends the handshake has spoken TLS, although the code may be EPROTO.
+  const [, alert] = /:SSL routines:[^:]*:\S+ alert ([^:]+)/.exec(first.message) ?? [];
+  if (alert !== undefined) return `remote error: tls: ${alert}`;
 
   switch (code) {
     case 'ECONNREFUSED':

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, createServer as createTcpServer } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import type { Session } from '@flotilla/records';
 import { target } from '../testing/objects.ts';
@@ -58,6 +58,19 @@ test('a redirect to another origin is not followed', async (t) => {
   });
   assert.deepEqual(await judgePage(session, entry, page, []), {});
   assert.equal(hosts.size, 1);
+});
+
+test('a server that refuses the handshake, as Caddy does without a host name, is told from one without TLS', async (t) => {
+  const { session, page } = await siteOf(t, (_, response) => response.end());
+  const reasonAt = async (port: number | string) =>
+    (await judgePage(session, entry, { ...page, url: `https://127.0.0.1:${port}/` }, [])).unchecked ?? '';
+  assert.match(await reasonAt(new URL(page.url).port), /\(http: server gave HTTP response to HTTPS client\)$/);
+
+  const fatalInternalError = Uint8Array.of(21, 3, 3, 0, 2, 2, 80);
+  const server = createTcpServer((socket) => socket.once('data', () => socket.end(fatalInternalError)));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => server.close());
+  assert.match(await reasonAt((server.address() as AddressInfo).port), /\(remote error: tls: internal error\)$/);
 });
 
 test('a new site has a minute for its first good answer', async (t) => {

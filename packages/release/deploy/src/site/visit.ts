@@ -1,6 +1,6 @@
 import { request as httpRequest, type IncomingHttpHeaders } from 'node:http';
 import { request as httpsRequest } from 'node:https';
-import { errorMessage, parseAddress, urlHost } from '@flotilla/base';
+import { networkErrorText, parseAddress, urlHost } from '@flotilla/base';
 import type { SiteAddress } from './addresses.ts';
 
 /** A firewall drops the packets, and a workstation behind one should not wait long for that. */
@@ -79,7 +79,7 @@ function visitAt(url: URL, address: string, cookie: string, signal: AbortSignal)
       resolve({ failure: 'timed out', hangs: request.socket?.connecting === false });
       request.destroy();
     });
-    request.on('error', (error) => resolve({ failure: errorMessage(error) }));
+    request.on('error', (error) => resolve({ failure: networkErrorText(error) }));
     request.end();
   });
 }
