@@ -24,6 +24,7 @@ interface Volume {
   readonly name: string;
   readonly external?: boolean;
   readonly driver?: string;
+  readonly driver_opts?: Readonly<Record<string, string>>;
   readonly 'x-flotilla'?: unknown;
 }
 
@@ -55,6 +56,8 @@ export interface Mount {
     readonly options?: readonly string[];
   };
   readonly image?: { readonly subpath?: string };
+  /** Not Compose's: whether a mounted directory that is empty gets the image's files, as a volume does. */
+  readonly isFilled?: boolean;
 }
 
 interface Port {

@@ -45,7 +45,7 @@ export function mountsOf(context: Context, storage: Storage, member: Member, mem
       const backing = backingOf(storage, { owner, mount }, member);
       if (backing === undefined) omitted.push(target);
       else if ('entries' in backing) pod.addArchive(target, backing, readOnly);
-      else pod.addClaim(target, backing, readOnly, type === 'volume' && mount.volume?.nocopy !== true);
+      else pod.addClaim(target, backing, readOnly, mount.isFilled ?? (type === 'volume' && mount.volume?.nocopy !== true));
     } else context.report.refuse([...member.path, 'volumes'], `nodes have no mounts of the type ${type}; remove it`, target);
   }
 

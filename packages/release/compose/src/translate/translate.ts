@@ -4,6 +4,7 @@ import { withField } from '@flotilla/records';
 import { checkAttachedData } from './attached-data.ts';
 import { type Choices, readExtension, withRemembered } from './choices.ts';
 import { type DataCopy, isFirstCopyOfData } from './data-directory.ts';
+import { withoutDeviceVolumes } from './device-volumes.ts';
 import type { Facts, Memory } from './facts.ts';
 import { keptAliases, keptServices } from './kept-services.ts';
 import { checkKeys } from './keys.ts';
@@ -47,7 +48,8 @@ export function memoryName(application: string): string {
 }
 
 /** Turns Compose's model of a project into ordinary objects. It is pure, given that `readHostPath` always answers alike. */
-export function translate(project: Project, facts: Facts): Translation {
+export function translate(written: Project, facts: Facts): Translation {
+  const project = withoutDeviceVolumes(written, facts.directory);
   const report = new Report();
   const choices = withRemembered(facts.flags, facts.memory, facts.memory.namespace !== facts.namespace);
   const context: Context = { project, facts, report, choices, running: runningServices(facts) };
