@@ -36,6 +36,14 @@ test('a volume of the image is a claim, unless something else is mounted there o
   assert.deepEqual(claimsOf(mounting([], { images }, { restart: 'no', expose: [] })), []);
 });
 
+test('--mount takes any spelling of a path', () => {
+  const paths = { '/home/me/shop/certs': { 'a.key': 'a' }, '/srv/keys': { 'b.key': 'b' } };
+  const choosing = (...mount: string[]) => mounting([bind('./certs'), bind('/srv/keys', '/keys')], { paths, flags: { mount } });
+  const spelled = choosing('/home/me/shop/certs=files', '../../../srv/keys=files');
+  assert.equal(spelled.refusals, '');
+  assert.deepEqual(spelled.objects, choosing('./certs=files', '/srv/keys=files').objects);
+});
+
 test('replicas share no anonymous volume, and the plan names those that a named one ties to a node', () => {
   const images = { db: { volumes: ['/cache'] } };
   assert.match(mounting([], { images }, { scale: 2 }).refusals, /each replica of db .* --mount db:\/cache=none/);

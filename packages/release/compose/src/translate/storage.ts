@@ -50,6 +50,14 @@ export function isWithin(directory: string, path: string): boolean {
   return !/^\.\.(\/|$)/.test(relative(directory, path));
 }
 
+/** What `--mount` calls a path. It is relative near the project, so that it is the same in another checkout. */
+export function pathSubject(directory: string, source: string): string {
+  const near = dirname(directory) === '/' ? directory : dirname(directory);
+  if (!isWithin(near, source)) return source;
+  const path = relative(directory, source);
+  return path === '' || /^\.\.(\/|$)/.test(path) ? path || '.' : `./${path}`;
+}
+
 export class Storage {
   readonly copies: DataCopy[] = [];
   readonly uses: ClaimUse[] = [];
@@ -209,13 +217,8 @@ export class Storage {
     return machinePath.test(source) && isAbsolute(this.subjectOf(source));
   }
 
-  /** Relative near the project, so that it is the same in another checkout. */
   subjectOf(source: string): string {
-    const { directory } = this.#context.facts;
-    const near = dirname(directory) === '/' ? directory : dirname(directory);
-    if (!isWithin(near, source)) return source;
-    const path = relative(directory, source);
-    return path === '' || /^\.\.(\/|$)/.test(path) ? path || '.' : `./${path}`;
+    return pathSubject(this.#context.facts.directory, source);
   }
 
   /** Whether a directory holds data, as opposed to the project's files. */

@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import type { KubernetesObject } from '@flotilla/api';
 import { defined } from '@flotilla/base';
 import { withField } from '@flotilla/records';
@@ -22,7 +23,7 @@ import { abridged, type Problem, Report } from './report.ts';
 import { runningServices } from './running.ts';
 import type { Sent } from './sent-files.ts';
 import { checkSharedNetworks } from './shared-networks.ts';
-import { Storage } from './storage.ts';
+import { pathSubject, Storage } from './storage.ts';
 import { vanishedVariables } from './vanished-variables.ts';
 import { workloadOf } from './workload.ts';
 
@@ -48,7 +49,8 @@ export function memoryName(application: string): string {
 }
 
 /** Turns Compose's model of a project into ordinary objects. It is pure, given that `readHostPath` always answers alike. */
-export function translate(written: Project, facts: Facts): Translation {
+export function translate(written: Project, given: Facts): Translation {
+  const facts = withPathSubjects(given);
   const project = withoutDeviceVolumes(written, facts.directory);
   const report = new Report();
   const choices = withRemembered(facts.flags, facts.memory, facts.memory.namespace !== facts.namespace);
@@ -147,6 +149,14 @@ export function translate(written: Project, facts: Facts): Translation {
     archives: new Map(parts.map(({ member, mounts }) => [member.label, mounts.archives])),
     keptPolicies: kept.flatMap(({ policy }) => policy ?? []),
   };
+}
+
+/** `--mount` may spell a path as the file does, which may be absolute. */
+function withPathSubjects(facts: Facts): Facts {
+  const { flags, directory } = facts;
+  const subjectOf = (name: string) => (/^\.{0,2}\//.test(name) ? pathSubject(directory, resolve(directory, name)) : name);
+  const mounts = Object.fromEntries(Object.entries(flags.mounts).map(([name, choice]) => [subjectOf(name), choice]));
+  return { ...facts, flags: { ...flags, mounts, sent: flags.sent.map(subjectOf) } };
 }
 
 function unsetVariables({ project, facts }: Context): readonly string[] {
