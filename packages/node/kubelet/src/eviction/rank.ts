@@ -1,4 +1,4 @@
-import { composeLimitsOf, composeNames, type Pod, quantityText, quantityValue } from '@flotilla/api';
+import { composeLimitsOf, composeNames, hasFileArchive, type Pod, quantityText, quantityValue } from '@flotilla/api';
 import { mebibytesQuantity } from '@flotilla/base';
 import { absoluteAmount, type StarvedResource, signals, type Threshold } from '../configuration/eviction-thresholds.ts';
 import { podRequests } from '../pod-model/resources.ts';
@@ -35,6 +35,8 @@ function memoryPlaceOf({ metadata, spec }: Pod, use: PodUsage | undefined): read
     ({ name, persistentVolumeClaim: claim }) =>
       claim !== undefined &&
       claim.readOnly !== true &&
+      // Most mounted files are only read, although each has a claim.
+      !hasFileArchive({ metadata }, name) &&
       !mounts.filter((mount) => mount.name === name).every(({ readOnly }) => readOnly),
   );
   return [-(use?.grownBytes ?? 0), Number(writesClaim), -(composeLimitsOf(metadata.annotations).oomScoreAdj ?? 0)];

@@ -30,7 +30,7 @@ const kubelet: Layout = {
   names: names(
     'pods pods-limited pod-cidr pod-addresses pod-resources plugins plugins_registry device-plugins host images pki',
     'logs ended-logs evicted-images console-room runtime runtimes cri.json devices.json resource-claims.json terminating.json',
-    'volume-bases volume-copies volume-restores volume-sizes.json',
+    'compose-files volume-bases volume-copies volume-restores volume-sizes.json',
     // Releases up to 0.9 created these files.
     'check-mount-options enforce-allocatable reserve-memory reserve-pod-memory strict-validation verify-image-credentials',
   ),
