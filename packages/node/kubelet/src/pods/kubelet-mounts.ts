@@ -1,6 +1,6 @@
 import { chmod, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import type { Container, Pod } from '@flotilla/api';
+import { type Container, isComposePod, type Pod } from '@flotilla/api';
 import { ignoreCodes } from '@flotilla/base';
 import type { Mount } from '@flotilla/runtimes';
 import { hostsFile } from '../network/hosts-file.ts';
@@ -31,5 +31,7 @@ export async function kubeletMounts(
     pod.spec.hostNetwork === true ? ((await readFile('/etc/hosts', 'utf8').catch(ignoreCodes('ENOENT'))) ?? '') : '';
   const hosts = join(podDir, 'etc-hosts');
   await writeFile(hosts, hostsFile(pod, sandbox.ips, clusterDomain, hostsOfNode), { mode: 0o644 });
-  return [...mounts, { hostPath: hosts, containerPath: '/etc/hosts', readOnly: false, selinuxRelabel: true }];
+  // Docker's `read_only` covers this file, unlike Kubernetes'.
+  const readOnly = isComposePod(pod) && container.securityContext?.readOnlyRootFilesystem === true;
+  return [...mounts, { hostPath: hosts, containerPath: '/etc/hosts', readOnly, selinuxRelabel: true }];
 }

@@ -20,7 +20,7 @@ import { hostDevices } from './devices.ts';
 import { MountStage } from './id-mapped-mounts.ts';
 import { mountImageVolumes } from './image-mounts.ts';
 import { withPluginDevices } from './plugin-devices.ts';
-import { mountRootfs, readAccountFile, writableName } from './rootfs.ts';
+import { addDockerFiles, mountRootfs, readAccountFile, writableName } from './rootfs.ts';
 import { readSeccompProfile } from './seccomp-profile.ts';
 import { relabel, seLinuxLabels } from './selinux.ts';
 import { copyDeclaredVolumes, createTmpfsMountPoints, fillVolumes, resolveMounts } from './volumes.ts';
@@ -57,7 +57,10 @@ export async function createBundle(request: BundleRequest, node: NodeSetup): Pro
   const accounts = { passwd: readAccountFile(rootfs, '/etc/passwd'), group: readAccountFile(rootfs, '/etc/group') };
   const user = containerUser(config, { ...accounts, imageUser });
   await fillVolumes(rootfs, config, idRange?.hostId ?? 0);
-  if (idRange === undefined) createTmpfsMountPoints(rootfs, config.compose);
+  if (idRange === undefined && config.compose !== undefined) {
+    createTmpfsMountPoints(rootfs, config.compose);
+    addDockerFiles(rootfs);
+  }
 
   const images = request.volumeImages ?? new Map();
   const fromImages = [

@@ -1,4 +1,4 @@
-import { chmodSync, chownSync, closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
+import { chmodSync, chownSync, closeSync, mkdirSync, openSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { entryAt, resolveInRoot } from '../../resolve-in-root.ts';
 import { RuntimeError } from '../../runtime.ts';
@@ -60,6 +60,15 @@ export async function mountRootfs(bundle: string, layers: Layers, host: Host, se
 export function pathInRootfs(rootfs: string, path: string): string {
   const onNode = (inside: string) => join(rootfs, inside);
   return onNode(resolveInRoot(path, onNode));
+}
+
+/** Docker adds these to every container. Programs choose their directories and addresses by the first, and `df` reads the second. */
+export function addDockerFiles(rootfs: string): void {
+  const marker = join(rootfs, '.dockerenv');
+  if (entryAt(marker) === undefined) writeFileSync(marker, '', { flag: 'wx', mode: 0o755 });
+
+  const etc = pathInRootfs(rootfs, '/etc');
+  if (entryAt(etc)?.isDirectory() && entryAt(join(etc, 'mtab')) === undefined) symlinkSync('/proc/mounts', join(etc, 'mtab'));
 }
 
 /** `/etc/passwd` or `/etc/group` of an image; empty unless it is a regular file. */

@@ -21,6 +21,12 @@ export function composeSuite(test: EngineTest): void {
     await assert.rejects(idsOf({ groups: ['none'] }), /unable to find group none/);
   });
 
+  test("only a Compose container has Docker's /.dockerenv and /etc/mtab", async (subject) => {
+    const script = 'ls /.dockerenv 2>/dev/null; readlink /etc/mtab; echo end';
+    assert.deepEqual(await outputWith(subject, script, { compose: {} }), ['/.dockerenv', '/proc/mounts', 'end']);
+    assert.deepEqual(await outputWith(subject, script, {}), ['end']);
+  });
+
   test("a Compose stop signal replaces the image's", async (subject) => {
     const script = 'trap "echo quit; exit" QUIT; echo up; while :; do sleep 0.1; done';
     const config = { ...shell(subject, script), compose: { stopSignal: 'SIGQUIT' } };
