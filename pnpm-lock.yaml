@@ -1987,6 +1987,9 @@ importers:
       '@flotilla/cluster':
         specifier: workspace:*
         version: link:../../setup/cluster
+      '@flotilla/compose':
+        specifier: workspace:*
+        version: link:../../release/compose
       '@flotilla/images':
         specifier: workspace:*
         version: link:../../node/images

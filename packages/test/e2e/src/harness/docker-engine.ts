@@ -28,6 +28,8 @@ interface EngineOptions {
   readonly containerdImageStore?: boolean;
   /** The host of a registry without TLS that stands in for Docker Hub. */
   readonly mirror?: string;
+  /** Further settings of `daemon.json`. */
+  readonly settings?: object;
 }
 
 /** A private Docker engine with its data in a temporary directory. */
@@ -47,11 +49,18 @@ export class DockerEngine {
     DOCKER_CONFIG: join(this.#directory, 'client'),
   };
 
-  constructor({ cgroupParent = ownCpuCgroup(), dockerd = 'dockerd', containerdImageStore = false, mirror }: EngineOptions = {}) {
+  constructor({
+    cgroupParent = ownCpuCgroup(),
+    dockerd = 'dockerd',
+    containerdImageStore = false,
+    mirror,
+    settings,
+  }: EngineOptions = {}) {
     this.#cgroupParent = cgroupParent;
     this.#dockerd = dockerd;
     this.#mirror = mirror;
     const config = {
+      ...settings,
       ...(containerdImageStore && { features: { 'containerd-snapshotter': true } }),
       ...(mirror !== undefined && { 'registry-mirrors': [`http://${mirror}`] }),
     };
