@@ -1,4 +1,4 @@
-// @test tier=all cluster=small
+// @test tier=release cluster=small
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -6,17 +6,7 @@ import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import {
-  eventually,
-  fileRequires,
-  isolatedNetwork,
-  privileged,
-  program,
-  releaseRun,
-  requires,
-  systemChanges,
-  until,
-} from '@flotilla/testing';
+import { eventually, fileRequires, isolatedNetwork, privileged, program, systemChanges, until } from '@flotilla/testing';
 import { flotilla, TestCluster } from '../../harness/cluster.ts';
 import { output, run } from '../../harness/command.ts';
 import { DockerEngine } from '../../harness/docker-engine.ts';
@@ -29,8 +19,6 @@ const { after, before, test } = fileRequires(systemChanges, privileged, isolated
 
 const root = mkdtempSync(join(tmpdir(), 'flotilla-compose-files-'));
 const timeoutMs = 300_000;
-/** `all` has time for one project, the one with two releases. */
-const inRelease = requires(releaseRun);
 let cluster: TestCluster;
 let engine: DockerEngine;
 
@@ -74,7 +62,7 @@ after(async () => {
 });
 
 for (const { name, files, changes, probes } of comparedProjects) {
-  test(`the containers of the project "${name}" see the same as under Docker Compose`, changes ? {} : inRelease, async () => {
+  test(`the containers of the project "${name}" see the same as under Docker Compose`, async () => {
     // Each has its own directory and name, because Flotilla would ask about Docker's data.
     const [forDocker, forFlotilla] = [join(root, `docker-${name}`), join(root, name)];
     for (const written of changes === undefined ? [files] : [files, changes]) {
@@ -98,27 +86,23 @@ test('a repetition changes nothing, and does not run the migration', async () =>
   assert.match(await released(join(root, 'data')), /^Nothing to change/);
 });
 
-test('a pod spec has no password that a variable has put into a command', inRelease, async () => {
+test('a pod spec has no password that a variable has put into a command', async () => {
   const specs = await cluster.kubectl(['get', 'deployments,configmaps', '-n', 'processes', '-o', 'json']);
   assert.doesNotMatch(specs, /pa\$+word/);
 });
 
-test(
-  "an address that was resolved once outlasts a release, and another project's services cannot use it",
-  inRelease,
-  async () => {
-    const address = (await inPod('networks', 'proxy', 'ping -c1 the_app | head -n1')).replace(/.*\((.*)\).*/s, '$1');
-    const request = `timeout 2 wget -qO- http://${address}:7001/ || echo unreachable`;
-    const override = 'services: { My_App: { environment: { VERSION: 2 }, expose: [7001] } }';
-    const directory = writeFiles(join(root, 'networks'), { 'next.yaml': override });
-    assert.match(await released(directory, '-f', 'next.yaml'), /deployment\/my-app is ready/);
+test("an address that was resolved once outlasts a release, and another project's services cannot use it", async () => {
+  const address = (await inPod('networks', 'proxy', 'ping -c1 the_app | head -n1')).replace(/.*\((.*)\).*/s, '$1');
+  const request = `timeout 2 wget -qO- http://${address}:7001/ || echo unreachable`;
+  const override = 'services: { My_App: { environment: { VERSION: 2 }, expose: [7001] } }';
+  const directory = writeFiles(join(root, 'networks'), { 'next.yaml': override });
+  assert.match(await released(directory, '-f', 'next.yaml'), /deployment\/my-app is ready/);
 
-    assert.equal(await inPod('networks', 'proxy', request), 'app\n');
-    assert.equal(await inPod('data', 'app', request), 'unreachable\n');
-  },
-);
+  assert.equal(await inPod('networks', 'proxy', request), 'app\n');
+  assert.equal(await inPod('data', 'app', request), 'unreachable\n');
+});
 
-test("Docker's data stops a release until the owner chooses, and a copy has its files and owners", inRelease, async () => {
+test("Docker's data stops a release until the owner chooses, and a copy has its files and owners", async () => {
   const service = `{ image: ${plainImage}, volumes: ["kept:/seed", "./state:/state"] }`;
   const directory = writeFiles(join(root, 'moved'), { 'compose.yaml': `services: { db: ${service} }\nvolumes: { kept: {} }` });
   const listing = `find /seed /state ! -type l | sort | xargs stat -c '%n %a %u:%g'; readlink /seed/link; md5sum /seed/large /state/rows`;
@@ -148,7 +132,7 @@ test("Docker's data stops a release until the owner chooses, and a copy has its 
   assert.match(await released(directory), /^Nothing to change/);
 });
 
-test('a slow release keeps the flags of one that has overtaken it', inRelease, async () => {
+test('a slow release keeps the flags of one that has overtaken it', async () => {
   const file = `services: { app: { image: ${plainImage}, volumes: ["cache:/cache"] } }\nvolumes: { cache: {} }`;
   const directory = writeFiles(join(root, 'overtaken'), { 'compose.yaml': file });
   await released(directory);
@@ -177,7 +161,7 @@ test('a slow release keeps the flags of one that has overtaken it', inRelease, a
   assert.match(printed, /^Nothing to change/m);
 });
 
-test("a published port that is closed only gets a warning, but a site's fails the release", inRelease, async () => {
+test("a published port that is closed only gets a warning, but a site's fails the release", async () => {
   const file = (port: number) => `services:
   git: { image: ${plainImage}, init: true, command: httpd -f -p ${port} -h /seed, ports: ["3000:3000", "2223:2223"] }
   ssh: { image: ${plainImage}, ports: ["2224:2224"] }`;
@@ -197,7 +181,7 @@ test("a published port that is closed only gets a warning, but a site's fails th
   assert.equal(await inPod('later', 'ssh', 'wget -qO- http://git:3000/file'), 'one\n');
 });
 
-test("a periodic task reaches the project's services, and a backup runs a service's hook", inRelease, async () => {
+test("a periodic task reaches the project's services, and a backup runs a service's hook", async () => {
   const directory = writeFiles(join(root, 'tasks'), {
     '.env': 'WORD=confidential',
     'compose.yaml': `services:
@@ -226,7 +210,7 @@ volumes: { data: {} }`,
   assert.equal(await inPod('tasks', 'db', 'cat /data/dump'), 'confidential yes\n');
 });
 
-test('projects share a network once a user of both namespaces has joined them', inRelease, async () => {
+test('projects share a network once a user of both namespaces has joined them', async () => {
   const server = (name: string, more = '') =>
     `${name}: { image: ${plainImage}, init: true, command: httpd -f -p 80 -h /seed, ${more} }`;
   const write = (name: string, services: string, networks = '') =>

@@ -1,4 +1,4 @@
-/** Projects that must look the same from inside under Docker Compose and under Flotilla. */
+/** Projects that must look the same from inside under Docker Compose and under Flotilla, with what `drawn-projects` does not draw. */
 
 export interface ComparedProject {
   readonly name: string;
@@ -68,14 +68,6 @@ services:
     user: "1234:8"
     entrypoint: []
     healthcheck: { disable: true }
-    read_only: true
-    tmpfs: [/tmp, "/scratch:exec,size=1m,uid=1234"]
-    pids_limit: 50
-    ulimits: { nofile: { soft: 100, hard: 200 }, core: 0 }
-    shm_size: 128m
-    cap_drop: [ALL]
-    cap_add: [CAP_CHOWN]
-    security_opt: ["no-new-privileges:true"]
   entered:
     image: ${declaringImage}
     command: sh -c 'touch /tmp/healthy; ${idle}' "two words"
@@ -92,10 +84,6 @@ services:
     ],
     ['named', 'ls /run/secrets /var/run/secrets 2>&1 || :', /No such file/],
     ['numeric', `${commandLine}; ${environment}`, /image-command\|FROM_IMAGE/],
-    ['numeric', identity, /Gid:\t8.*CapBnd:\t0+1\nNoNewPrivs:\t1/s],
-    ['numeric', 'touch /file 2>&1 || touch /tmp/file; stat -f -c "%T" /tmp; stat -f -c %b /dev/shm', /Read-only.*tmpfs\n32768/s],
-    ['numeric', 'grep -E " /(tmp|scratch) " /proc/mounts | sort', /nodev,relatime,size=1024k,uid=1234.*noexec/s],
-    ['numeric', 'ulimit -Sn; ulimit -Hn; cat /sys/fs/cgroup/pids.max /sys/fs/cgroup/pids/pids.max 2>&- || :', /^100\n200\n50/],
     ['entered', `${commandLine}; ${environment}`, /two words\|ENTERED=yes/],
   ],
 };
