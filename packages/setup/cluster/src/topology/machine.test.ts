@@ -112,8 +112,8 @@ test("a machine's external IP is passed to the kubelet and added to the API serv
 });
 
 test('a machine reserves memory for its own processes, and disk space for its store', () => {
-  assert.ok(argsOf(first, 'kubelet').includes('--default-reserved-memory=768Mi'));
-  assert.ok(argsOf({ ...first, controlPlane: false }, 'kubelet').includes('--default-reserved-memory=384Mi'));
+  assert.ok(argsOf(first, 'kubelet').includes('--default-reserved-memory=640Mi'));
+  assert.ok(argsOf({ ...first, controlPlane: false }, 'kubelet').includes('--default-reserved-memory=320Mi'));
   assert.ok(argsOf(first, 'store').includes('--disk-reserve-bytes=134217728'));
 });
 

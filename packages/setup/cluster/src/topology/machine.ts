@@ -115,7 +115,7 @@ const statsPort = 8404;
 const snapshotEvery = '7h';
 const storeReserveBytes = 128 * 2 ** 20;
 /** The memory that pods leave to Flotilla's processes and the system: about twice what those use in a small cluster. */
-const reservedMemory = { controlPlane: '768Mi', node: '384Mi' } as const;
+const reservedMemory = { controlPlane: '640Mi', node: '320Mi' } as const;
 /** The conventional offset of the DNS Service's address in the Service CIDR. */
 const dnsOffset = 10;
 /** Keeps workloads off control planes until it is removed. */
