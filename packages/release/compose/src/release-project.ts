@@ -52,10 +52,15 @@ export async function releaseProject(loaded: LoadedProject, options: ProjectOpti
   const certain = draft.problems.filter(({ kind }) => kind !== 'image');
   if (!options.isDryRun) refuseProblems(certain, files);
   const sent = [...draft.archives.values()].flatMap((own) => [...own.values()]);
+  const failure = new AbortController();
+  const signal = AbortSignal.any([options.signal, failure.signal]);
   const [images] = await Promise.all([
-    searching.then((found) => obtainImages(loaded, found, early.request)),
-    hashFiles(sent, options.signal),
-  ]);
+    searching.then((found) => obtainImages(loaded, found, { ...early.request, signal })),
+    hashFiles(sent, signal),
+  ]).catch((error: unknown) => {
+    failure.abort();
+    throw error;
+  });
 
   return withSession(options, [local.namespace], async (session) => {
     // Another release may have come in between, whose flags and images this one must not undo.

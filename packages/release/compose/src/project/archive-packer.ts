@@ -155,7 +155,7 @@ async function* withEnd(selection: Selection, onRead?: (bytes: number) => void):
   yield tarEnd;
 }
 
-/** Until the total doubles, whether a part ends after an entry depends on that entry alone. So an edit leaves the other parts alone. */
+/** While the total stays between two powers of two, whether a part ends after an entry depends on that entry alone. So an edit leaves the other parts alone. */
 function splitEntries(entries: readonly HostEntry[]): readonly (readonly HostEntry[])[] {
   const partBytes = Math.max(partBytesMin, 2 ** Math.ceil(Math.log2(weightOf(entries) / meanPartsMax)));
   const runs: HostEntry[][] = [[]];

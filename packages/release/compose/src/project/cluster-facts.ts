@@ -22,7 +22,7 @@ import { memoryKey, memoryName } from '../translate/translate.ts';
 import { isUnfinishedCopy, sentAtAnnotation } from './copy-data.ts';
 
 export interface ClusterFacts
-  extends Pick<ComposeFacts, 'memory' | 'live' | 'claims' | 'issuesCertificates' | 'architecture' | 'fileNodes'> {
+  extends Pick<ComposeFacts, 'memory' | 'live' | 'claims' | 'issuesCertificates' | 'architecture' | 'oldNodes'> {
   /** The kinds that the user may not list, and that `live` therefore lacks. */
   readonly hidden: readonly string[];
   /** False only if the nodes could be listed, and none has what a Compose service needs. */
@@ -71,6 +71,7 @@ export async function readClusterFacts(
   const memory: ComposeMemory = value;
 
   const able = nodes?.filter(({ metadata }) => metadata.labels?.[composeNames.nodeLabel] === 'true');
+  const old = able?.filter(({ metadata }) => metadata.labels?.[composeFileNames.nodeLabel] !== 'true') ?? [];
   const complete = claims.items.filter((claim) => !isUnfinishedCopy(claim));
   const described = await inBatches(complete, async (claim) => {
     const { metadata, spec } = claim;
@@ -92,7 +93,13 @@ export async function readClusterFacts(
     issuesCertificates,
     architecture: chooseArchitecture(able ?? [], memory.architecture),
     mayRunServices: able?.length !== 0,
-    fileNodes: able?.flatMap(({ metadata: { name, labels } }) => (labels?.[composeFileNames.nodeLabel] === 'true' && name) || []),
+    oldNodes: {
+      // A volume names its node by either.
+      names: old.flatMap(({ metadata: { name, labels } }) =>
+        [name, labels?.['kubernetes.io/hostname']].filter((one) => one !== undefined),
+      ),
+      areAll: old.length > 0 && old.length === able?.length,
+    },
   };
 }
 

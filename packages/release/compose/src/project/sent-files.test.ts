@@ -128,14 +128,18 @@ test('from a Mac, a service whose user has a name can write to its file', async 
   const access = async (service: object) =>
     accessOf(await release(t, { web: { ...web(bind('f')).web, ...service } }, { f: 'x' }, { userId: undefined }));
   assert.deepEqual([await access({ user: 'node' }), await access({})], [['/ 0 666'], ['/ 0 644']]);
+  const { notes } = await release(t, { web: { volumes: [bind('f')], user: 'mysql' } }, { f: 'x' }, { userId: undefined });
+  assert.match(notes.join(), /Writable for every user of the container: \.\/f.* add :ro/);
 });
 
 test('a service whose data is on a node of 0.10 is not stopped for mounts that this node cannot provide', async (t) => {
   const services = web(bind('f', '/f', readOnly), { type: 'volume', source: 'data', target: '/data' });
-  const refusals = async (fileNodes?: readonly string[]) =>
-    (await release(t, services, { f: 'x' }, { fileNodes, claims: { data: { size: '1Gi', node: 'a' } } })).refusals;
-  assert.match(await refusals(['b']), /its data is on a; upgrade that node/);
-  assert.deepEqual([await refusals(['a', 'b']), await refusals()], ['', '']);
+  const claims = { data: { size: '1Gi', node: 'a' } };
+  const refusals = async (names: readonly string[], areAll = false) =>
+    (await release(t, services, { f: 'x' }, { oldNodes: { names, areAll }, claims })).refusals;
+  assert.match(await refusals(['a']), /its data is on a; upgrade that node/);
+  assert.match(await refusals(['b'], true), /no node has that; upgrade the cluster/);
+  assert.deepEqual([await refusals(['b']), await refusals([])], ['', '']);
 });
 
 test('what a site could read under 0.10 stays readable, until the owner sends the modes', async (t) => {
@@ -153,6 +157,10 @@ test('what a site could read under 0.10 stays readable, until the owner sends th
   assert.match(upgraded.notes.join('\n'), /^Restarts once: web.*\nStays readable .* --mount \.\/key=send$/);
   const next = await release(t, services, files, { after: upgraded });
   assert.deepEqual([accessOf(upgraded), next.objects, next.notes], [['/ 0 644'], upgraded.objects, []]);
+
+  // A failed release has put the memory back, and kept the service.
+  const retried = await release(t, services, files, { after: { ...upgraded, object: current.object } });
+  assert.deepEqual(retried.objects, upgraded.objects);
 
   const exact = await release(t, services, files, { after: next, flags: { mount: ['./key=send'] } });
   assert.deepEqual(

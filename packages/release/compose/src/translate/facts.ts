@@ -132,7 +132,7 @@ export interface Facts {
   readonly architecture: string | undefined;
   /** The claims of the namespace. */
   readonly claims: Readonly<Record<string, ClaimFacts>>;
-  /** The nodes that can provide mounted files, if the user may list them. Those of 0.10 cannot. */
-  readonly fileNodes?: readonly string[] | undefined;
+  /** The nodes of 0.10, which cannot provide mounted files. There are none for a user who may not list nodes. */
+  readonly oldNodes?: { readonly names: readonly string[]; readonly areAll: boolean };
   readonly issuesCertificates: boolean;
 }

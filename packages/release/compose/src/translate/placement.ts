@@ -34,9 +34,9 @@ export function placeMembers(context: Context, users: readonly ClaimUser[]): Rea
 }
 
 /** For a service that needs what kubelets of 0.10 lack. It would stop, and its new pod could start nowhere. */
-export function checkFileNodes({ facts: { fileNodes, claims: known }, report }: Context, { member, claims }: ClaimUser): void {
-  const old = claims.map((claim) => ownValue(known, claim)?.node).find((node) => node && fileNodes?.includes(node) === false);
-  if (old === undefined && fileNodes?.length !== 0) return;
+export function checkFileNodes({ facts: { oldNodes, claims: known }, report }: Context, { member, claims }: ClaimUser): void {
+  const old = claims.map((claim) => ownValue(known, claim)?.node).find((node) => node && oldNodes?.names.includes(node));
+  if (old === undefined && !oldNodes?.areAll) return;
   const where = old === undefined ? 'no node has that; upgrade the cluster' : `its data is on ${old}; upgrade that node`;
   report.refuse(member.path, `its mounts need a node with Flotilla 0.11 or newer, but ${where}`);
 }

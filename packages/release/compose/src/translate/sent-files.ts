@@ -12,8 +12,11 @@ import { type Context, type Member, ownValue } from './member.ts';
 import { uniqueLabel } from './names.ts';
 import { findLive } from './running.ts';
 
-/** On the Secret of a service's files, unless 0.10 has written it: the files have the owners and modes that their sources have. */
-export const ownersAnnotation = 'flotilla.local/has-owners';
+/**
+ * On the Secret of a service's files, unless 0.10 has written it: the JSON list of the mounts that every user may read, as under 0.10.
+ * The application's memory has them too, but a failed release can put that back and keep the Secret.
+ */
+export const readableByAllAnnotation = 'flotilla.local/readable-by-all';
 
 /** Each release reads them, and each node keeps two copies. */
 const sentBytesMax = 4 * 2 ** 30;
@@ -105,8 +108,12 @@ export class SentFiles {
     this.#checkLeftBehind(place, this.#claimOf(place.subject));
     return this.#writable.getOrInsertComputed(place.subject, () => {
       if (!this.#fits(place, source)) return undefined;
-      // Programs such as MySQL skip a file that all may write to, so that is only for a user whose number is unknown.
+      // Programs such as MySQL skip a file that all may write to, so that is only for several users, or one whose number is unknown.
       const isOpen = commonUser(this.#context, services) === undefined && !this.isReadableByAll(place, false);
+      if (isOpen && this.#context.facts.userId === undefined)
+        this.#context.report.note(
+          `Writable for every user of the container: ${place.subject}, because no single user ID runs its services. Programs such as MySQL ignore such a file; add :ro if it is only read`,
+        );
       const entries = isOpen
         ? source.entries.map((entry) => asData(this.#context, entry, undefined))
         : this.entriesOf(place, source.entries, services);
@@ -130,9 +137,10 @@ export class SentFiles {
     const { facts, running, report } = this.#context;
     if (facts.flags.sent.includes(subject)) return false;
 
+    const listOf = (secret: string) => annotationOf(findLive(facts, 'Secret', secret), readableByAllAnnotation);
+    if (listOf(`${member.label}-files`)?.includes(JSON.stringify(subject))) this.#readableByAll.add(subject);
     const isOfEarlierRelease = this.#runningMounts(member).some(
-      ({ path, secret }) =>
-        path === target && secret !== undefined && !annotationOf(findLive(facts, 'Secret', secret), ownersAnnotation),
+      ({ path, secret }) => path === target && secret !== undefined && !listOf(secret),
     );
     if (isOfEarlierRelease && !staysInSecret && running.some(({ label }) => label === member.label))
       report.note(`Restarts once: ${member.name}, because its mounted files now arrive in archives`);

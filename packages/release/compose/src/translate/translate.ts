@@ -80,13 +80,13 @@ export function translate(written: Project, given: Facts): Translation {
   const unprotected = checkProtection(context, members);
   const kept = keptServices(context, members);
 
-  for (const { member, mounts } of parts)
-    if (mounts.forNodes !== undefined || storage.copies.some(({ claim }) => mounts.claims.includes(claim)))
-      checkFileNodes(context, { member, claims: mounts.claims });
   const placements = placeMembers(
     context,
     parts.map(({ member, mounts }) => ({ member, claims: mounts.claims })),
   );
+  for (const { member, mounts } of parts)
+    if (mounts.forNodes !== undefined || storage.copies.some(({ claim }) => mounts.claims.includes(claim)))
+      checkFileNodes(context, { member, claims: [...mounts.claims, ...(placements.get(member)?.unmounted ?? [])] });
 
   // Every name resolves, and every policy holds, before the first pod starts.
   const objects = [
@@ -105,6 +105,7 @@ export function translate(written: Project, given: Facts): Translation {
       workloadOf(context, member, {
         members,
         mounts,
+        readableByAll: storage.sent.readableByAll,
         placement: defined(placements.get(member), member.name),
         portToAwait: portToAwait(context, member, sites),
       }),

@@ -31,7 +31,7 @@ import type { Placement } from './placement.ts';
 import { claimVolume, type Mounts } from './pod-volumes.ts';
 import { needsNoOverlap } from './ports.ts';
 import { securityOf } from './security.ts';
-import { ownersAnnotation } from './sent-files.ts';
+import { readableByAllAnnotation } from './sent-files.ts';
 import { valuedVariables } from './vanished-variables.ts';
 import { Variables } from './variables.ts';
 
@@ -41,6 +41,7 @@ const defaultStopGracePeriod = '10s';
 export interface Parts {
   readonly members: readonly Member[];
   readonly mounts: Mounts;
+  readonly readableByAll: readonly string[];
   readonly placement: Placement;
   readonly portToAwait: number | undefined;
 }
@@ -52,7 +53,7 @@ export function workloadOf(context: Context, member: Member, parts: Parts): read
   const isExclusive = order === 'stop-first' && !member.isJob;
   const variables = new Variables(context, member);
   const template = templateOf(context, member, { ...parts, variables, isAlone: isExclusive && replicas === 1 });
-  const secrets = secretsOf(context, member, variables, mounts);
+  const secrets = secretsOf(context, member, variables, parts);
 
   checkDependencies(context, member, members);
   const common = {
@@ -91,10 +92,13 @@ function secretsOf(
   context: Context,
   member: Member,
   { name, data }: Variables,
-  { files, archives, secretKeys }: Mounts,
+  { mounts: { files, archives, secretKeys }, readableByAll }: Parts,
 ): KubernetesObject[] {
   const valued = valuedVariables(context, member);
-  const ofFiles = { [ownersAnnotation]: 'true', ...(secretKeys.length > 0 && { [secretKeysAnnotation]: secretKeys.join(',') }) };
+  const ofFiles = {
+    [readableByAllAnnotation]: JSON.stringify(readableByAll),
+    ...(secretKeys.length > 0 && { [secretKeysAnnotation]: secretKeys.join(',') }),
+  };
   return [
     ...(data.size > 0 || valued !== undefined ? [secretOf(name, data, { [valuedVariablesAnnotation]: valued ?? '' })] : []),
     ...(files.size + archives.size > 0 ? [secretOf(`${member.label}-files`, files, ofFiles)] : []),

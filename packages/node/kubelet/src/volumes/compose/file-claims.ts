@@ -40,9 +40,9 @@ export class FileClaims {
 
   /**
    * Of two nodes that report at once, one gets a conflict, and learns at its next attempt that the other has won.
-   * @returns where the claim's data is
+   * @returns where the claim's data is, or `written` if it is here and the claim lists this version
    */
-  async reconcile(uid: string, file: FileVersion, isWritten: boolean): Promise<'here' | 'elsewhere' | 'nowhere'> {
+  async reconcile(uid: string, file: FileVersion, isWritten: boolean): Promise<'written' | 'here' | 'elsewhere' | 'nowhere'> {
     const { nodeName, claims } = this.#options;
     const { claim: ref, version, isFloating } = file;
     const request = { namespace: ref.namespace, signal: AbortSignal.timeout(mountedFileLimits.claimTimeoutMs) };
@@ -52,9 +52,10 @@ export class FileClaims {
     const selected = claim.metadata.annotations?.[volumeAnnotations.selectedNode];
     if (isFloating && selected !== undefined && selected !== nodeName) return 'elsewhere';
     const needsNode = isFloating && selected === undefined;
-    if (!isWritten) return needsNode ? 'nowhere' : 'here';
-
     const written = writtenVersionsOf(claim);
+    if (!isWritten && needsNode) return 'nowhere';
+    if (!isWritten) return written.includes(version) ? 'written' : 'here';
+
     if (needsNode || written.at(-1) !== version) {
       const versions = [...written.filter((other) => other !== version), version].slice(-mountedFileLimits.versionsMax);
       const annotations = {
@@ -66,7 +67,7 @@ export class FileClaims {
     }
     // The provisioner withdraws the node if it cannot reach this kubelet, so the report counts only once the claim is bound.
     if (claim.spec.volumeName) this.#reported.getOrInsert(uid, new Set()).add(version);
-    return 'here';
+    return 'written';
   }
 
   /** Ends a pod, so that its replacement starts where the file is. A pod that cannot follow the file keeps running. */

@@ -189,18 +189,19 @@ test('a pod still ends if its kubelet learns of the other node only after a rest
   assert.deepEqual(state.ended, ['u MountedFileElsewhere', 'late MountedFileElsewhere']);
 });
 
-test("a task's chmod of a file counts as a write, and that of a service does not", async (t) => {
+test("a Job's chmod of a file counts as a write, and that of a service or a console does not", async (t) => {
   const { state, annotations, manager, start } = await openNode(t, true);
   state.secret = writable('v1', 'one');
-  for (const [restartPolicy, expected] of [
-    ['Always', undefined],
-    ['Never', 'v1'],
-  ] as const) {
-    const { pod, path } = await start(restartPolicy);
-    chmodSync(path, 0o600);
-    await manager.release({ ...pod, spec: { ...pod.spec, restartPolicy } });
-    assert.equal(annotations[written], expected);
-  }
+  const [other, job, service] = [await start('other'), await start('job'), await start('service')];
+  chmodSync(job.path, 0o600);
+  await manager.release({ ...other.pod, spec: { ...other.pod.spec, restartPolicy: 'Never' } });
+  assert.equal(annotations[written], undefined);
+
+  const ownerReferences = [{ apiVersion: 'batch/v1', kind: 'Job', name: 'prepare', uid: 'j', controller: true }];
+  await manager.release({ ...job.pod, metadata: { ...job.pod.metadata, ownerReferences } });
+  assert.equal(annotations[written], 'v1');
+  await manager.release(service.pod);
+  assert.equal(statSync(service.path).mode & 0o777, 0o600);
 });
 
 test('neither the name of a version nor a link in the claim leads to the node', async (t) => {

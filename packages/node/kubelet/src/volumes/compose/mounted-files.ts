@@ -3,6 +3,7 @@ import { mkdir, readdir, rm, rmdir } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
 import { composeFileNames, composeFilesOf, equalJson, type FileArchive, hasFileArchive, type Pod } from '@flotilla/api';
 import { type Clock, errorMessage, ignoreCodes, type Logger, sleepUnlessAborted } from '@flotilla/base';
+import { controllerOf } from '@flotilla/controller-kit';
 import { pathExists, refuseMissingVolumesDisk } from '@flotilla/system';
 import { KeyedLock } from '../../keyed-lock.ts';
 import { mountedFileLimits } from '../../limits.ts';
@@ -220,8 +221,8 @@ export class MountedFiles {
     if (copy === undefined || claims.isReported(uid, copy)) return;
 
     const file = this.#fileOf(archive, copy);
-    // A service's entrypoint repeats its chown at each start, but a task may have prepared the file for others.
-    const isPrepared = pod.spec.restartPolicy === 'Never' && (await hasOtherAccess(file));
+    // A service's entrypoint repeats its chown at each start, but a Job may have prepared the file for others.
+    const isPrepared = controllerOf(pod)?.kind === 'Job' && (await hasOtherAccess(file));
     if (isPrepared || (await isWritten(file))) await claims.reconcile(uid, copy, /* isWritten */ true);
     else if (copy.isFloating) {
       const place = await claims.reconcile(uid, copy, /* isWritten */ false);
@@ -230,7 +231,7 @@ export class MountedFiles {
         const others = (await this.#allRecords()).filter((other) => other.copy?.directory === copy.directory);
         const isShared = others.some((other) => other.copy?.version === copy.version);
         // Another pod may have written to it and ended meanwhile.
-        if (isShared || (await isWritten(file))) return;
+        if (isShared || place === 'written' || (await isWritten(file))) return;
         await rm(join(file.directory, file.name), { force: true });
         if (place !== 'here') await rmdir(file.directory).catch(ignoreCodes('ENOENT', 'ENOTEMPTY'));
       });
