@@ -10,6 +10,7 @@ import { type BucketLocation, bucketOf, type RepositorySettings } from './reposi
 export class CredentialsError extends ConfigError {}
 
 const wrongKey = 'the access key is wrong or revoked; correct AWS_ACCESS_KEY_ID';
+const wrongKeys = 'the access key is wrong, revoked or expired; correct AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY';
 const wrongToken = 'the session token is wrong or has expired; use a permanent access key, without AWS_SESSION_TOKEN';
 
 /** By S3's error code. */
@@ -129,6 +130,10 @@ function errorOf({ status, body }: Reply): ConfigError {
   if (problem !== undefined) return new CredentialsError(`${problem} (S3 responded with ${code})`);
 
   const said = [code ?? 'no listing', element(body, 'Message')].filter(Boolean).join(': ');
+  const response = `S3 responded with status ${status}, ${printable(said).slice(0, errorTextMax)}`;
+  // Cloudflare's R2 rejects a key with this status, where Amazon uses 403 and one of the codes above.
+  if (status === 401) return new CredentialsError(`${wrongKeys} (${response})`);
+
   const advice = status === 403 ? '; check the access key, and that it may list the bucket' : '';
-  return new ConfigError(`S3 responded with status ${status}, ${printable(said).slice(0, errorTextMax)}${advice}`);
+  return new ConfigError(`${response}${advice}`);
 }

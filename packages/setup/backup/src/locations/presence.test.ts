@@ -80,6 +80,12 @@ test('wrong credentials are named first, without waiting for the retries of rest
   }
 });
 
+test('the status 401, as from R2, names the variables to correct', { timeout: 30_000 }, async (t) => {
+  const { settings, overrides } = await mockBucket(t);
+  overrides.list = s3Error(401, 'Unauthorized');
+  assert.match(await ensure(t, settings, 'exit 1'), /^the access key is wrong.*AWS_ACCESS_KEY_ID.*401, Unauthorized/);
+});
+
 test("a listing is signed for the bucket's region", async (t) => {
   const { settings, overrides, authorizations } = await mockBucket(t);
   const region = async (more = {}) => {
