@@ -2,7 +2,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { errorMessage } from '@flotilla/base';
+import { checkoutRoot } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
+import { followProgram, noTimeout } from '@flotilla/system';
 import { Command, Option } from 'commander';
 import { type Architecture, architectures } from './archive.ts';
 import { buildRelease } from './build-release.ts';
@@ -16,6 +18,7 @@ interface Flags {
   readonly nodeMirror: string;
   readonly url?: string;
   readonly output: string;
+  readonly build?: boolean;
 }
 
 const {
@@ -24,6 +27,7 @@ const {
   nodeMirror,
   url = '',
   output,
+  build,
 } = new Command('scripts/pnpm dist')
   .description('Builds the release archives, the npm package, install.sh and their checksums')
   .addOption(new Option('--arch <name...>', 'build only these architectures').choices(architectures))
@@ -36,6 +40,7 @@ const {
   .option('--node-mirror <url>', `where to download Node.js ${nodeVersion}`, officialNodeUrl)
   .option('--url <url>', 'where the files will be published, for install.sh to download from')
   .option('--output <directory>', 'where to write the files', 'dist')
+  .addOption(new Option('--build', 'build the bundle, once the flags are known to be right').hideHelp())
   .parse()
   .opts<Flags>();
 
@@ -56,6 +61,8 @@ try {
   if (node === undefined && warnings.length > 0) throw new ConfigError(warnings.join('; '));
   for (const warning of warnings) console.error(`Warning: ${warning}`);
 
+  if (build)
+    await followProgram([join(checkoutRoot, 'scripts/build')], { idleTimeoutMs: noTimeout, onLine: (line) => console.log(line) });
   const npmPackage = await packInstallation(scratch);
   const paths = await buildRelease({ npmPackage, runtimes, url, output: resolve(output) });
   console.log(paths.join('\n'));
