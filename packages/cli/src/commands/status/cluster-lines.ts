@@ -15,9 +15,23 @@ import { checkingOwnMember } from '../own-member.ts';
 /** The time limit for diagnosing cluster problems. It allows for probing an unresponsive store member and node. */
 const diagnosisMs = 10_000;
 
-/** The problems of the store, DNS and the nodes, and then the backup schedules. */
-export async function clusterLines(state: StateDir, connect: () => Promise<ApiClient>, clock: Clock): Promise<readonly string[]> {
-  const unchecked = (reason: string) => [`\nThe store, DNS and the nodes were not checked: ${reason}`];
+interface ClusterLines {
+  readonly problems: readonly string[];
+  readonly schedules: readonly string[];
+}
+
+/** Prints the problems of the store, DNS and the nodes on standard error, and then the backup schedules on standard output. */
+export async function printClusterLines(state: StateDir, connect: () => Promise<ApiClient>, clock: Clock): Promise<void> {
+  const { problems, schedules } = await clusterLines(state, connect, clock);
+  for (const line of problems) console.error(line);
+  for (const line of schedules) console.log(line);
+}
+
+async function clusterLines(state: StateDir, connect: () => Promise<ApiClient>, clock: Clock): Promise<ClusterLines> {
+  const unchecked = (reason: string) => ({
+    problems: [`\nThe store, DNS and the nodes were not checked: ${reason}`],
+    schedules: [],
+  });
   let client: ApiClient;
   try {
     client = await connect();
@@ -34,12 +48,14 @@ export async function clusterLines(state: StateDir, connect: () => Promise<ApiCl
   const reasonOf = (error: unknown) => (isLate ? `the API did not respond within ${diagnosisMs / 1_000} s` : errorMessage(error));
 
   // The schedules are read meanwhile, because a lost host can make the diagnosis take all of the time.
-  const schedules = scheduleLines(client).catch((error: unknown) => [
-    `\nThe backup schedules were not checked: ${reasonOf(error)}`,
-  ]);
+  const backups = scheduleLines(client).then(
+    (schedules) => ({ problems: [], schedules }),
+    (error: unknown) => ({ problems: [`\nThe backup schedules were not checked: ${reasonOf(error)}`], schedules: [] }),
+  );
   try {
     const report = await checkingOwnMember(state, diagnoseInfrastructure(client));
-    return [...reportLines(report), ...(await schedules)];
+    const { problems, schedules } = await backups;
+    return { problems: [...reportLines(report), ...problems], schedules };
   } catch (error) {
     return unchecked(reasonOf(error));
   } finally {

@@ -92,9 +92,9 @@ function printProcessProblems(state: StateDir, processes: readonly ProcessStatus
 async function printClusterProblems(state: StateDir): Promise<void> {
   const saved = state.load();
   if (saved === undefined || !hasAdminKubeconfig(saved)) return;
-  const { clusterLines } = await import('./cluster-lines.ts');
+  const { printClusterLines } = await import('./cluster-lines.ts');
   const connect = () => openCluster({ stateDir: state.root });
-  for (const line of await clusterLines(state, connect, systemClock)) console.error(line);
+  await printClusterLines(state, connect, systemClock);
 }
 
 function stopped(state: StateDir): ProcessStatus[] {
