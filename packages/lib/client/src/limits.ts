@@ -53,6 +53,8 @@ export const overloadResetMs = 120_000;
 export const slowFailureMs = 1_000;
 /** The retry limit for a request that is rejected with Retry-After (429, or 503 for reads). */
 export const retryAfterAttemptsMax = 5;
+/** How a command repeats a list while a watch cache lags. The delay is the API server's Retry-After. */
+export const laggingCacheRetry = { delayMs: 1_000, forMsMax: 60_000 };
 /** Objects per page of an informer's list. Bounds the size of a response. */
 export const listPageSize = 2_000;
 /**

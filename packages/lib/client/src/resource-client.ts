@@ -1,5 +1,6 @@
 import {
   apiVersionOf,
+  hasCause,
   isRecord,
   type KubernetesObject,
   type ListMeta,
@@ -8,6 +9,8 @@ import {
   type ResourceType,
   StatusError,
 } from '@flotilla/api';
+import { retry } from '@flotilla/base';
+import { laggingCacheRetry } from './limits.ts';
 import { acceptMetadata } from './metadata-only.ts';
 import type { Requester } from './requester.ts';
 import { resourcePath } from './resource-type.ts';
@@ -105,7 +108,7 @@ export class ResourceClient<T extends KubernetesObject> {
     const headers = options.metadataOnly === true ? { accept: acceptMetadata('PartialObjectMetadataList') } : {};
     const { signal, onWarning } = options;
     const request = { method: 'GET', path: this.#path(options), query, headers, signal, onWarning } as const;
-    const list = await this.client.request<ListResponse<T> | undefined>(request);
+    const list = await this.#outlastingLag(() => this.client.request<ListResponse<T> | undefined>(request), options);
     // An aggregated API server may encode an empty list's items as null, or omit them.
     const items = list?.items ?? (list?.kind?.endsWith('List') ? [] : undefined);
     if (!Array.isArray(items) || !items.every((item) => isRecord(item?.metadata)))
@@ -197,6 +200,22 @@ export class ResourceClient<T extends KubernetesObject> {
 
   #at(object: T, options: CallOptions): CallOptions {
     return { namespace: object.metadata.namespace ?? options.namespace ?? this.client.defaultNamespace };
+  }
+
+  /**
+   * A command with a `--timeout` repeats a list while the API server's watch cache lags. A daemon does not, because its
+   * informers and controllers back off by themselves, which lets an overloaded store recover.
+   */
+  #outlastingLag<R>(request: () => Promise<R>, { signal }: CallOptions): Promise<R> {
+    const { clock, transport } = this.client;
+    let firstFailureMs: number | undefined;
+    const delayAfter = (error: unknown) => {
+      if (!hasCause(error, 'ResourceVersionTooLarge')) return undefined;
+      firstFailureMs ??= clock.monotonicMs();
+      const limitMs = Math.min(transport.commandTimeoutMs ?? 0, laggingCacheRetry.forMsMax);
+      return clock.monotonicMs() - firstFailureMs < limitMs ? laggingCacheRetry.delayMs : undefined;
+    };
+    return retry(request, delayAfter, clock, signal);
   }
 
   #path(options: CallOptions, name?: string, subresource?: string): string {

@@ -195,6 +195,10 @@ export class Transport {
     return headers;
   }
 
+  get commandTimeoutMs(): number | undefined {
+    return this.#options.commandTimeoutMs;
+  }
+
   get server(): string {
     const { servers } = this.#connection;
     return servers[this.#current % servers.length] ?? '';
