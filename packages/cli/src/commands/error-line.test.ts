@@ -35,6 +35,14 @@ test('a system error is one line that says what to do', () => {
   assert.match(errorLine(denied), process.getuid?.() === 0 ? /permissions of \/etc$/ : /\/etc belongs to root: .* sudo$/);
 });
 
+test("a terminal's escapes in a missing path are spelled out", () => {
+  assert.match(
+    lineOf(() => readFileSync('/missing/\x1b[2J\r\x9b')),
+    /'\/missing\/\\x1b\[2J\\x0d\\x9b'/,
+  );
+  assert.equal(errorLine(new Error('größe:\r\n\tone\n')), 'Error: größe:\r\n\tone\n');
+});
+
 test('a programming error keeps its stack trace', () => {
   assert.match(errorLine(new TypeError('x is not a function')), /\n {4}at /);
 });

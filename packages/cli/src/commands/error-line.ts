@@ -1,6 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { AssertionError, ConfigError } from '@flotilla/base';
+import { withVisibleControls } from '@flotilla/process';
 
 const freeSpace = 'free some disk space and try again';
 const checkPath = 'check the path';
@@ -21,6 +22,10 @@ const adviceByCode: Readonly<Record<string, string>> = {
  * errors say what to do. Only programming errors get a stack trace.
  */
 export function errorLine(error: unknown): string {
+  return withVisibleControls(describe(error));
+}
+
+function describe(error: unknown): string {
   if (!(error instanceof Error)) return `Error: ${String(error)}`;
   // OpenSSL's errors have a `reason` too.
   if ('reason' in error && typeof error.reason === 'string' && !('opensslErrorStack' in error) && !('library' in error))

@@ -52,7 +52,7 @@ export { workQueueMetrics } from './metrics/work-queue-metrics.ts';
 export { enterSandbox, type SandboxPlan, sandboxEnvironment } from './native/enter-sandbox.ts';
 export { type Koffi, loadKoffi } from './native/load-koffi.ts';
 export { feedWatchdog, notifyReady } from './native/notify-ready.ts';
-export { printWarning } from './print-warning.ts';
+export { printWarning, withVisibleControls } from './print-warning.ts';
 export { type ReloadingFile, reloadingConfig, reloadingFile } from './reloading/reloading-file.ts';
 export { type FileWatch, filePollIntervalMs, watchFiles } from './reloading/watch-files.ts';
 export { clientFilter, type IsAllowed, type NodeAddresses } from './serving/client-filter.ts';

@@ -1,6 +1,6 @@
 import { errorMessage, parseGoDuration, shellWords } from '@flotilla/base';
 import { cliCommandName, openCluster } from '@flotilla/cluster';
-import { ConfigError, interruptible } from '@flotilla/process';
+import { ConfigError, interruptible, withVisibleControls } from '@flotilla/process';
 import { checkApplicationName } from '@flotilla/records';
 import { defineCommand } from '../command.ts';
 import { terminalQuestions } from '../confirm.ts';
@@ -52,8 +52,8 @@ export const deploy = defineCommand<Flags>({
           timeoutMs,
           namespace: flags.namespace,
           isDryRun: flags.dryRun === true,
-          print: (line) => console.log(line),
-          printError: (text) => console.error(text),
+          print: (line) => console.log(withVisibleControls(line)),
+          printError: (text) => console.error(withVisibleControls(text)),
           ask: terminalQuestions(flags.filename ?? []),
           command: (...words) => commandFor(flags, words),
         }),
