@@ -1,5 +1,5 @@
 // @test tier=release cluster=small
-// @test reads=packages/docs/operate/backup.md
+// @test reads=packages/docs/operate/backup.md,packages/docs/reference/backup.md
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -176,7 +176,7 @@ test("a rehearsal leaves the original's backups and heartbeat alone, and its use
   assert.match(await sh(`flotilla backup list latest ${repository}`), new RegExp(`Cluster: +${rehearsal}`));
   await sh('flotilla down --wipe');
   await assert.rejects(sh(`flotilla backup restore latest ${repository}`), /has branched/);
-  const deletion = docsBlock('packages/docs/operate/backup.md', 'delete-branch');
+  const deletion = docsBlock('packages/docs/reference/backup.md', 'delete-branch');
   await sh(deletion.replace('BRANCH', `${rehearsal} --force`).replace(/s3:\S+/, 'repository'));
   assert.deepEqual(
     (await backups()).map(([, id]) => id),

@@ -1,5 +1,5 @@
 // @test tier=release cluster=large
-// @test reads=packages/docs/operate/backup.md
+// @test reads=packages/docs/operate/backup.md,packages/docs/reference/backup.md
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -43,8 +43,8 @@ test('backups continue after the loss of the machine that makes them, and restor
       `exec 2>&1; ${script}`,
     );
   /** The manual's command that contains `text`. */
-  const manual = (text: string) =>
-    docsBlock('packages/docs/operate/backup.md', text)
+  const manual = (text: string, page = 'operate/backup.md') =>
+    docsBlock(`packages/docs/${page}`, text)
       .split('\n')
       .find((line) => line.includes(text))!
       .replace(/s3:\S+/, repository);
@@ -136,7 +136,7 @@ test('backups continue after the loss of the machine that makes them, and restor
   await writer.stop();
   assert.deepEqual(writer.lost(await configMaps('cp3')), []);
 
-  await sh('cp3', manual('unschedule --host').replace('HOST', 'cp1'));
+  await sh('cp3', manual('unschedule --host', 'reference/backup.md').replace('HOST', 'cp1'));
   await machines.reboot('cp1');
   await sh('cp1', 'flotilla start');
   await eventually('cp1 drops its copy', () => sh('cp1', 'test ! -e /var/lib/flotilla/backup-schedule.json'), slowMs, pollMs);
