@@ -1,5 +1,5 @@
 # A highly available cluster with one container per host: three control planes, a load balancer and three nodes.
-# `docker compose up` starts it and prints how to use it. The settings are described in packages/docs/try/compose.md.
+# `docker compose up` starts it and prints how to use it. The settings are described in packages/docs/try/cluster-in-docker.md.
 x-flotilla: &flotilla # Each project builds its own, so that a build in one checkout does not replace the cluster of another.
   image: flotilla:0.11.0-compose-${COMPOSE_PROJECT_NAME}
   # The certificates service builds the image if it is missing. A build at every `up` would need the network, and with the

@@ -1,5 +1,5 @@
 // @test tier=release cluster=large process=compose timeout=60m
-// @test reads=packages/docs/try/compose.md
+// @test reads=packages/docs/try/cluster-in-docker.md
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -24,7 +24,7 @@ const tests = fileRequires(systemChanges, composeHosts, program('docker-registry
 const { after, before, test } = tests;
 
 const idMappedTmpfs = feature('Linux 6.3', () => release().localeCompare('6.3', 'en', { numeric: true }) >= 0);
-const manual = (text: string): string => docsBlock('packages/docs/try/compose.md', text);
+const manual = (text: string): string => docsBlock('packages/docs/try/cluster-in-docker.md', text);
 const laptop = clientAddresses.compose;
 const settings = ['HIGH_AVAILABILITY=', 'COMPONENT_ARGS=', 'REGISTRIES_FILE=', 'SHARED_DIR='].map(manual).join('');
 

@@ -1,5 +1,5 @@
 // @test tier=all cluster=large process=compose timeout=60m
-// @test reads=packages/docs/try/compose.md,packages/docs/reference/api.md,packages/docs/applications/first-*.md
+// @test reads=packages/docs/try/cluster-in-docker.md,packages/docs/reference/api.md,packages/docs/applications/first-*.md
 // @test reads=packages/docs/operate/automation.md
 
 import assert from 'node:assert/strict';
@@ -22,7 +22,7 @@ const { after, before, describe, test } = fileRequires(systemChanges, composeHos
 
 const nodes = ['node-1', 'node-2', 'node-3'];
 const controlPlanes = ['control-plane-1', 'control-plane-2', 'control-plane-3'];
-const manual = (text: string): string => docsBlock('packages/docs/try/compose.md', text);
+const manual = (text: string): string => docsBlock('packages/docs/try/cluster-in-docker.md', text);
 
 const example = { url: 'http://127.0.0.1:30080/', body: /hello-/ };
 const ingress = { url: 'http://myapp.localhost:30081/', body: /My first application/ };
