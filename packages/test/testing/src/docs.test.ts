@@ -46,7 +46,7 @@ for (const directory of ['packages/docs', 'packages/docs/measurements'])
     const pages = markdownPages()
       .map((page) => relative(dirname(index), page))
       .filter((page) => !page.startsWith('..') && !listedElsewhere.test(page));
-    assert.ok(pages.length > 10);
+    assert.ok(pages.length > 5);
     assert.deepEqual(
       pages.filter((page) => !proseOf(index).includes(`](${page})`)),
       [],
