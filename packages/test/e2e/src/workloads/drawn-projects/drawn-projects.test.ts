@@ -10,7 +10,7 @@ const programs = program('busybox', 'docker', 'docker-buildx', 'docker-compose',
 const { test } = fileRequires(systemChanges, privileged, isolatedNetwork, namespaceHosts, programs);
 
 const chosenSeed = process.env['FLOTILLA_TEST_SEED'];
-const fewSeeds = chosenSeed === undefined ? [5, 21] : [Number(chosenSeed)];
+const fewSeeds = chosenSeed === undefined ? [28, 86] : [Number(chosenSeed)];
 const batchSize = 50;
 
 /** @returns the names of the listed differences that have occurred */
