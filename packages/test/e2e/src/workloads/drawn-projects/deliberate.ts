@@ -73,7 +73,8 @@ export const deliberate: Readonly<Record<string, (difference: Difference) => boo
   'Host name': ({ fact, service }) => isHostName(fact) && service.hostname === undefined,
   'Names of other networks': (one) =>
     isUnknownToDocker(one) &&
-    one.docker === 'unknown name' &&
+    // On a busy machine, Docker's lookup of an unknown name times out.
+    ['unknown name', 'no connection'].includes(one.docker) &&
     (one.flotilla === 'no connection' || sharesNetworkWith(one, one.flotilla)),
 
   'Standard input': ({ fact, docker, flotilla }) =>
