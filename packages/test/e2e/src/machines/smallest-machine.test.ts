@@ -1,5 +1,5 @@
 // @test tier=release cluster=small
-// @test reads=packages/docs/setup/install.md
+// @test reads=packages/docs/setup/install.md,packages/docs/operate,packages/docs/repair,packages/docs/security
 
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
