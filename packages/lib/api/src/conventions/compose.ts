@@ -13,6 +13,8 @@ export const composeNames = {
   nodeLabel: 'flotilla.local/compose',
   /** A Service's annotation. With `true`, its cluster IP leads to the pods on every TCP and UDP port. */
   allPortsAnnotation: 'flotilla.local/all-ports',
+  /** The name of the only port of such a Service if its service declares none. */
+  noPortName: 'none',
   /** A Service's annotation: further names within its namespace, separated by commas. They may have underscores and dots. */
   aliasesAnnotation: 'flotilla.local/aliases',
   /**

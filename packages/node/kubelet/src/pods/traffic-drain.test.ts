@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { kinds, type PodSpec, type Service } from '@flotilla/api';
+import { composeNames, kinds, type PodSpec, type Service } from '@flotilla/api';
 import { defined } from '@flotilla/base';
 import { until } from '@flotilla/testing';
 import { eventOf, isReady, nodeName, requestDeletion } from '../testing/node-objects.ts';
@@ -23,11 +23,11 @@ async function site(t: TestContext, podSpec: Partial<PodSpec> = {}, { hasTraffic
       metadata: { name: 'kube-system', annotations },
       spec: {},
     });
-  const putService = (name: string, fields: Service['spec'] = {}, namespace = 'default') =>
+  const putService = (name: string, fields: Service['spec'] = {}, namespace = 'default', annotations = {}) =>
     storage.put(kinds.services, {
       apiVersion: 'v1',
       kind: 'Service',
-      metadata: { name, namespace },
+      metadata: { name, namespace, annotations },
       spec: { selector: labels, ...fields },
     });
   const addPod = (name: string) => {
@@ -39,7 +39,7 @@ async function site(t: TestContext, podSpec: Partial<PodSpec> = {}, { hasTraffic
   putService('web');
   const pod = await addPod('p');
   const putEndpoints = (name: string, uid = pod.metadata.uid ?? '', list = 'addresses') => {
-    const subsets = [{ [list]: [{ ip: '10.244.0.2', targetRef: { name: 'p', uid } }] }];
+    const subsets = list === 'none' ? [] : [{ [list]: [{ ip: '10.244.0.2', targetRef: { name: 'p', uid } }] }];
     storage.put(kinds.endpoints, { apiVersion: 'v1', kind: 'Endpoints', metadata: { name, namespace: 'default' }, subsets });
   };
   putEndpoints('web');
@@ -95,6 +95,20 @@ test('SIGTERM follows the withdrawal of the endpoint by 2 s, without a warning',
   assert.equal(await deleteAndWithdraw(web, 3_900), 6);
   await until(() => web.node.pod('p') === undefined);
   assert.equal(web.hasWarned(), false);
+});
+
+test('the last pod of a Compose service without a port stops right after its withdrawal', async (t) => {
+  const seconds = async (name: string, isLast: boolean) => {
+    const web = await site(t);
+    web.putService('web', { ports: [{ name, port: 9 }] }, 'default', { [composeNames.allPortsAnnotation]: 'true' });
+    return web.secondsToSigterm(() => {
+      if (isLast) web.putEndpoints('web', undefined, 'none');
+      else web.withdrawAfter(0);
+      web.delete();
+    });
+  };
+  const { noPortName } = composeNames;
+  assert.deepEqual([await seconds(noPortName, true), await seconds(noPortName, false), await seconds('tcp-9', true)], [0, 2, 2]);
 });
 
 test('a pod waits for each of its Services, even a headless one that still lists it as not ready', async (t) => {

@@ -1,4 +1,5 @@
 import {
+  composeNames,
   hasKubernetesTiming,
   hasReason,
   isConsolePod,
@@ -78,8 +79,12 @@ export class TrafficDrain {
     const { clock, events, signal } = this.#deps;
     await this.#readSetting(limit);
     if (!this.#isEnabled) return;
-    for (const { metadata } of services) {
-      while (!(await this.#isWithdrawn(pod, metadata.name ?? '', limit))) {
+    let needsMargin = false;
+    for (const service of services) {
+      const { metadata } = service;
+      const look = () => this.#othersAfterWithdrawal(pod, metadata.name ?? '', limit);
+      let others = await look();
+      for (; others === undefined; others = await look()) {
         await sleepUnlessAborted(clock, trafficDrain.pollMs, limit);
         if (signal.aborted) return;
         if (limit.aborted) {
@@ -87,8 +92,10 @@ export class TrafficDrain {
           return;
         }
       }
+      // No pod takes the traffic of a worker that stops before it starts again, so the margin would only delay its successor.
+      needsMargin ||= others > 0 || !isWithoutPort(service);
     }
-    await sleepUnlessAborted(clock, trafficDrain.marginMs, limit);
+    if (needsMargin) await sleepUnlessAborted(clock, trafficDrain.marginMs, limit);
   }
 
   async #readSetting(limit: AbortSignal): Promise<void> {
@@ -103,8 +110,8 @@ export class TrafficDrain {
     }
   }
 
-  /** False if the Endpoints cannot be read. */
-  async #isWithdrawn(pod: Pod, serviceName: string, limit: AbortSignal): Promise<boolean> {
+  /** @returns the number of the Service's endpoints, or undefined if the pod is one of them, or if they cannot be read */
+  async #othersAfterWithdrawal(pod: Pod, serviceName: string, limit: AbortSignal): Promise<number | undefined> {
     const { client, clock, log } = this.#deps;
     try {
       const { subsets = [] } = await withDeadline(clock, trafficDrain.requestTimeoutMs, limit, (signal) =>
@@ -112,11 +119,11 @@ export class TrafficDrain {
       );
       // A controller that lists the pod as not ready has not seen the deletion, and may be about to list it as ready.
       const listed = subsets.flatMap(({ addresses = [], notReadyAddresses = [] }) => [...addresses, ...notReadyAddresses]);
-      return !listed.some(({ targetRef }) => targetRef?.uid === podUid(pod));
+      return listed.some(({ targetRef }) => targetRef?.uid === podUid(pod)) ? undefined : listed.length;
     } catch (error) {
-      if (hasReason(error, 'NotFound')) return true;
+      if (hasReason(error, 'NotFound')) return 0;
       log.debug({ err: error, pod: podKey(pod), service: serviceName }, 'failed to read the Endpoints of a Service');
-      return false;
+      return undefined;
     }
   }
 }
@@ -130,6 +137,11 @@ export async function readDrainSetting(client: ApiClient, signal: AbortSignal): 
     if (hasReason(error, 'Forbidden', 'NotFound')) return false;
     throw error;
   }
+}
+
+/** Whether it belongs to a Compose service that declares no port. */
+function isWithoutPort({ metadata, spec }: Service): boolean {
+  return metadata.annotations?.[composeNames.allPortsAnnotation] === 'true' && spec.ports?.[0]?.name === composeNames.noPortName;
 }
 
 /** Leaves the application most of its grace period, and at least `graceMsMin`, so that the wait never postpones SIGKILL. */

@@ -10,7 +10,7 @@ import { type ContainerPort, portsInFile, portsOfImage, type Site } from './port
 /** The Service leads to all ports, so its list is only for the reader. */
 const listedPortsMax = 20;
 /** A Service with a cluster IP needs one port. */
-const placeholderPort = { name: 'none', port: 9 };
+const placeholderPort = { name: composeNames.noPortName, port: 9 };
 
 /** On a service's policy: its networks, each as `APPLICATION/NETWORK`. */
 export const networksAnnotation = 'flotilla.local/networks';
