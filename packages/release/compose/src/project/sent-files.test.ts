@@ -140,6 +140,11 @@ test('a service whose data is on a node of 0.10 is not stopped for mounts that t
   assert.match(await refusals(['a']), /its data is on a; upgrade that node/);
   assert.match(await refusals(['b'], true), /no node has that; upgrade the cluster/);
   assert.deepEqual([await refusals(['b']), await refusals([])], ['', '']);
+
+  const volume = (source: string) => ({ type: 'volume', source, target: `/${source}` });
+  const pair = { ...web(bind('f', '/f', readOnly), volume('static')), app: { volumes: [volume('static'), volume('data')] } };
+  const tied = await release(t, pair, { f: 'x' }, { oldNodes: { names: ['a'], areAll: false }, claims });
+  assert.match(tied.refusals, /its data is on a; upgrade that node/);
 });
 
 test('what a site could read under 0.10 stays readable, until the owner sends the modes', async (t) => {
@@ -161,6 +166,7 @@ test('what a site could read under 0.10 stays readable, until the owner sends th
   // A failed release has put the memory back, and kept the service.
   const retried = await release(t, services, files, { after: { ...upgraded, object: current.object } });
   assert.deepEqual(retried.objects, upgraded.objects);
+  assert.match(retried.notes.join(), /^Stays readable/);
 
   const exact = await release(t, services, files, { after: next, flags: { mount: ['./key=send'] } });
   assert.deepEqual(

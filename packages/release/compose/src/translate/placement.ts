@@ -10,6 +10,8 @@ export interface ClaimUser {
 }
 
 export interface Placement {
+  /** Those of the service's whole group. */
+  readonly claims: readonly string[];
   /** Claims that the pods name without mounting them, so that the first pod of a group creates all its volumes on one node. */
   readonly unmounted: readonly string[];
   /** The CPU architecture that the pods need. */
@@ -27,7 +29,7 @@ export function placeMembers(context: Context, users: readonly ClaimUser[]): Rea
     const architectures = group.map(({ member }) => architectureOf(context, member));
     for (const [index, { member, claims: own }] of group.entries()) {
       const unmounted = mayPart ? claims.filter((claim) => !own.includes(claim)) : [];
-      placements.set(member, { unmounted, architecture: architectures[index] ?? architectures.find(Boolean) });
+      placements.set(member, { claims, unmounted, architecture: architectures[index] ?? architectures.find(Boolean) });
     }
   }
   return placements;

@@ -138,13 +138,13 @@ export class SentFiles {
     if (facts.flags.sent.includes(subject)) return false;
 
     const listOf = (secret: string) => annotationOf(findLive(facts, 'Secret', secret), readableByAllAnnotation);
-    if (listOf(`${member.label}-files`)?.includes(JSON.stringify(subject))) this.#readableByAll.add(subject);
+    const isListed = listOf(`${member.label}-files`)?.includes(JSON.stringify(subject)) === true;
     const isOfEarlierRelease = this.#runningMounts(member).some(
       ({ path, secret }) => path === target && secret !== undefined && !listOf(secret),
     );
     if (isOfEarlierRelease && !staysInSecret && running.some(({ label }) => label === member.label))
       report.note(`Restarts once: ${member.name}, because its mounted files now arrive in archives`);
-    if (isOfEarlierRelease && !facts.memory.readableByAll?.includes(subject)) {
+    if ((isOfEarlierRelease || isListed) && !facts.memory.readableByAll?.includes(subject)) {
       this.#readableByAll.add(subject);
       report.note(
         `Stays readable for every user of the container: ${subject}. For the owners and modes of your files, pass ${flagFor(subject, 'send')}`,

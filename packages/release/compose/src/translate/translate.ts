@@ -86,7 +86,7 @@ export function translate(written: Project, given: Facts): Translation {
   );
   for (const { member, mounts } of parts)
     if (mounts.forNodes !== undefined || storage.copies.some(({ claim }) => mounts.claims.includes(claim)))
-      checkFileNodes(context, { member, claims: [...mounts.claims, ...(placements.get(member)?.unmounted ?? [])] });
+      checkFileNodes(context, { member, claims: placements.get(member)?.claims ?? [] });
 
   // Every name resolves, and every policy holds, before the first pod starts.
   const objects = [

@@ -225,13 +225,14 @@ export class MountedFiles {
     const isPrepared = controllerOf(pod)?.kind === 'Job' && (await hasOtherAccess(file));
     if (isPrepared || (await isWritten(file))) await claims.reconcile(uid, copy, /* isWritten */ true);
     else if (copy.isFloating) {
-      const place = await claims.reconcile(uid, copy, /* isWritten */ false);
       await this.#lock.run(copy.directory, async () => {
         await removeRecord(this.#podDir(uid), volume);
         const others = (await this.#allRecords()).filter((other) => other.copy?.directory === copy.directory);
         const isShared = others.some((other) => other.copy?.version === copy.version);
+        if (isShared) return;
         // Another pod may have written to it and ended meanwhile.
-        if (isShared || place === 'written' || (await isWritten(file))) return;
+        const place = await claims.reconcile(uid, copy, /* isWritten */ false);
+        if (place === 'written' || (await isWritten(file))) return;
         await rm(join(file.directory, file.name), { force: true });
         if (place !== 'here') await rmdir(file.directory).catch(ignoreCodes('ENOENT', 'ENOTEMPTY'));
       });
