@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { composeNames, endedNames, type Node, type Pod } from '@flotilla/api';
+import { composeFileNames, composeNames, endedNames, type Node, type Pod } from '@flotilla/api';
 import { ManualClock } from '@flotilla/base';
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import { hostsFile } from '../network/hosts-file.ts';
@@ -90,13 +90,17 @@ test('a Secret volume keeps its first complete content, also with a new kubelet'
 
 test("the Node's label follows the runtime, whatever the flags say", () => {
   const { nodeLabel } = composeNames;
-  const both = (value: string | null) => ({ [nodeLabel]: value, [endedNames.nodeLabel]: value });
+  const all = (value: string | null) => ({
+    [nodeLabel]: value,
+    [endedNames.nodeLabel]: value,
+    [composeFileNames.nodeLabel]: value,
+  });
   const patch = (appliesCompose: boolean, own: object) => {
     const facts = { appliesCompose, labels: { [nodeLabel]: 'true' }, taints: [], info: { architecture: 'arm64' } };
     const labels = { 'kubernetes.io/arch': 'arm64', 'kubernetes.io/os': 'linux', ...own };
     return platformLabelsPatch(facts as unknown as NodeProperties, { metadata: { labels } } as unknown as Node);
   };
-  assert.deepEqual(patch(true, {}), both('true'));
-  assert.deepEqual(patch(false, both('true')), both(null));
-  assert.deepEqual([patch(true, both('true')), patch(false, {})], [undefined, undefined]);
+  assert.deepEqual(patch(true, {}), all('true'));
+  assert.deepEqual(patch(false, all('true')), all(null));
+  assert.deepEqual([patch(true, all('true')), patch(false, {})], [undefined, undefined]);
 });

@@ -70,6 +70,7 @@ test('the Evicted event has annotations that name the resource and the container
     starved_resource: 'memory',
     offending_containers: 'main',
     offending_containers_usage: '16Gi',
+    grown_workload: 'Pod leak',
   });
 });
 
