@@ -203,7 +203,7 @@ describe('docker compose up', () => {
     await kubectl('delete', 'pod/plain', '--now', '--wait=false');
   });
 
-  test('flotilla lab slows, partitions and kills processes on other Compose hosts', async () => {
+  test('flotilla lab slows, partitions and kills processes on other Compose hosts', requires(releaseRun), async () => {
     const health = (): Promise<string> => output('curl', ['-fsS', '--max-time', '1', 'http://172.31.240.23:10256/livez']);
     await flotilla('lab', 'slow', 'control-plane-3');
     await flotilla('lab', 'cut', 'node-3');
@@ -270,7 +270,7 @@ describe('docker compose up', () => {
     await kubectl('rollout', 'status', 'deployment/myapp', '--timeout=120s');
   });
 
-  test('adding a node restarts no other host, and a deleted example stays deleted', async () => {
+  test('adding a node restarts no other host, and a deleted example stays deleted', requires(releaseRun), async () => {
     const ids = (await compose('ps', '--quiet')).trim().split('\n');
     const starts = (): Promise<string> => project.docker('inspect', '--format={{.State.StartedAt}} {{.State.Running}}', ...ids);
     const original = await starts();

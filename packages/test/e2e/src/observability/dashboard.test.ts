@@ -1,9 +1,9 @@
-// @test tier=all cluster=large
+// @test tier=release cluster=large
 
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { resourceTypes } from '@flotilla/api';
-import { eventually, feature, fileRequires, program, releaseRun, requires } from '@flotilla/testing';
+import { eventually, feature, fileRequires, program } from '@flotilla/testing';
 import type { Browser, Page } from 'playwright-core';
 import { assertAccessible } from '../harness/accessibility.ts';
 import { findBrowser, startBrowser } from '../harness/browser.ts';
@@ -395,7 +395,7 @@ describe('the dashboard in a real browser', () => {
     );
   });
 
-  test('the cluster map shows pods move off a partitioned node', requires(releaseRun), async () => {
+  test('the cluster map shows pods move off a partitioned node', async () => {
     const tolerations = [
       { key: 'node.kubernetes.io/unreachable', operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 0 },
     ];
@@ -426,7 +426,7 @@ describe('the dashboard in a real browser', () => {
     await page.getByText('No problems found.').waitFor({ timeout: 120_000 });
   });
 
-  test('the fault lab injects process, host and slowdown faults, and undoes them', requires(releaseRun), async () => {
+  test('the fault lab injects process, host and slowdown faults, and undoes them', async () => {
     const kilobytesPerSecond = async () => {
       // Send all requests with one curl on one connection, so that process startup does not limit the measured throughput.
       const url = `${cluster.apiUrl}/api/v1/nodes/node-1/proxy/metrics`;
@@ -468,7 +468,7 @@ describe('the dashboard in a real browser', () => {
     assert.match((await cluster.flotilla('lab hosts')).stdout, /^node-1 +joined$/m);
   });
 
-  test('the Changes view shows an earlier change with its diff', requires(releaseRun), async () => {
+  test('the Changes view shows an earlier change with its diff', async () => {
     await cluster.kubectl(['create', 'configmap', 'fresh', '--from-literal=level=1']);
     await page.getByRole('link', { name: 'Changes' }).click();
     const change = page.locator('details.new', { hasText: 'default/fresh' });
@@ -477,7 +477,7 @@ describe('the dashboard in a real browser', () => {
     await assertAccessible(page);
   });
 
-  test('a list and an object can be viewed at a past time', requires(releaseRun), async () => {
+  test('a list and an object can be viewed at a past time', async () => {
     await cluster.kubectl(['create', 'configmap', 'then', '--from-literal=level=1']);
     await sleep(3_000); // wait for a renewal of the Lease that maps times to revisions, which happens every two seconds
     const moment = Date.now();
@@ -522,7 +522,7 @@ describe('the dashboard in a real browser', () => {
   });
 
   // The map draws tiles above 12 nodes.
-  const manyNodes = requires(releaseRun).skip ? 20 : 500;
+  const manyNodes = 500;
   test(`the cluster map stays usable with ${manyNodes} nodes`, async () => {
     const nodes = (await cluster.client()).resource(resourceTypes.nodes);
     for (let first = 0; first < manyNodes; first += 10) {
@@ -552,7 +552,7 @@ describe('the dashboard in a real browser', () => {
     await banner.waitFor({ state: 'detached' });
   });
 
-  test('a user signed in with a token sees only what RBAC allows', requires(releaseRun), async () => {
+  test('a user signed in with a token sees only what RBAC allows', async () => {
     await cluster.kubectl(['create', 'serviceaccount', 'guest']);
     await cluster.kubectl(['create', 'rolebinding', 'guest', '--clusterrole=view', '--serviceaccount=default:guest']);
     const token = await cluster.kubectl(['create', 'token', 'guest']);
