@@ -28,7 +28,7 @@ export async function loadAndRemoveImage(cluster: TutorialCluster): Promise<void
     /Untagged: docker.io\/library\/myapp:1/,
   );
   await cluster.inRootShell(span('applications/images', 'prune --all'));
-  const left = await cluster.inRootShell(span('applications/images', 'image list'), cluster.vm(-1));
+  const left = await cluster.inRootShell(span('reference/images', 'image list'), cluster.vm(-1));
   assert.doesNotMatch(left, /myapp/);
 }
 

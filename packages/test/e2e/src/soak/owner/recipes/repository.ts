@@ -14,7 +14,7 @@ export async function backUp(turn: Turn): Promise<void> {
 
 /** A machine that is lost for good while it deletes old backups leaves a lock, which would stop backups for 30 minutes. */
 export async function removeLockOf(turn: Turn, lost: readonly SystemdHost[]): Promise<void> {
-  const unlock = span('operate/backup', 'unlock --remove-all');
+  const unlock = span('reference/backup', 'unlock --remove-all');
   const restic = unlock.replace('unlock --remove-all', '--no-cache --no-lock --quiet');
   // A running backup may remove its lock after the listing.
   const script = `r() { ${restic} "$@"; }; ids=$(r list locks); for id in $ids; do r cat lock $id || true; done`;
