@@ -84,7 +84,8 @@ test("a restored control plane keeps its predecessor's Node", async (t) => {
 test('only on a control plane, a restore must leave the disk above the eviction threshold', async (t) => {
   const { state, replace } = await start(t);
   writePrivate(join(state.root, 'snapshot'), '12345');
-  mockBuiltin(t, fs, 'statfsSync', () => ({ bsize: 1, blocks: 100, bavail: 18, bfree: 18, files: 0, ffree: 0 }));
+  const free = 256 * 2 ** 20 + 3;
+  mockBuiltin(t, fs, 'statfsSync', () => ({ bsize: 1, blocks: 2 ** 36, bavail: free, bfree: free, files: 0, ffree: 0 }));
   await assert.rejects(replace(), /to stay above the node's eviction threshold/);
 
   const { cluster, specs } = state.load()!;
