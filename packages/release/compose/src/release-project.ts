@@ -8,7 +8,7 @@ import { hashFiles } from './project/archive-packer.ts';
 import { type ClusterFacts, readClusterFacts } from './project/cluster-facts.ts';
 import { copyData } from './project/copy-data.ts';
 import { readHostPath } from './project/host-paths.ts';
-import { joinNetworks, planJoining } from './project/join-networks.ts';
+import { joinNetworks, planJoining, refuseUndecidedNetworks } from './project/join-networks.ts';
 import { findLocalVolumes } from './project/local-volumes.ts';
 import { packArchives } from './project/mounted-archives.ts';
 import { objectsText } from './project/print-objects.ts';
@@ -198,6 +198,9 @@ async function withClusterFacts(project: Project, local: LocalFacts, { client, s
   const joining = await planJoining(project, { ...local, ...cluster }, { client, signal });
   notes.push(...joining.notes);
   const facts: Facts = { ...local, ...cluster, architecture, peers: joining.peers };
-  const running = runningServices(facts).flatMap(({ image }) => image ?? []);
+  const services = runningServices(facts);
+  if (!services.some(({ owner }) => owner === 'project') && joining.peers.length === joining.joined.length)
+    await refuseUndecidedNetworks(project, facts, { client, signal });
+  const running = services.flatMap(({ image }) => image ?? []);
   return { facts, notes, joining, request: { isDryRun, architecture, running, catalog, answers, signal } };
 }

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type KubernetesObject, linkNames } from '@flotilla/api';
+import { type KubernetesObject, linkNames, StatusError } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { parseChoices } from '../translate/choices.ts';
-import { planJoining } from './join-networks.ts';
+import { planJoining, refuseUndecidedNetworks } from './join-networks.ts';
 
 /** Each project has the name of its namespace. */
 function policy(namespace: string, name: string, values: Readonly<Record<string, object>>): KubernetesObject {
@@ -65,4 +65,21 @@ test('the user of one namespace cannot join, but can repeat the flag and leave',
 test('a network that one of the projects lacks is an error', async () => {
   await assert.rejects(plan('other=data', ['data'], [service('data')]), /the project has no network other; it has shared/);
   await assert.rejects(plan('outer=data', ['data'], []), /no other project in the namespace data/);
+});
+
+test('a first release must decide on an external network that another namespace has', async () => {
+  const check = (policies: readonly KubernetesObject[] | Error, join: readonly string[] = [], external = true) => {
+    const list = async () => (policies instanceof Error ? Promise.reject(policies) : { items: policies });
+    return refuseUndecidedNetworks(
+      { name: 'shop', services: {}, networks: { outer: { name: 'shared', external } } },
+      { namespace: 'shop', flags: parseChoices({ join }) },
+      { client: { resource: () => ({ list }) } as unknown as ApiClient, signal: new AbortController().signal },
+    );
+  };
+  await assert.rejects(check([service('data')]), /outer has projects in other namespaces \(data\).* --join outer= to stay apart/);
+  await assert.doesNotReject(check([service('data')], ['outer=']));
+  await assert.doesNotReject(check([service('data')], ['shared=data']));
+  await assert.doesNotReject(check([service('data')], [], false));
+  await assert.doesNotReject(check([service('shop')]));
+  await assert.doesNotReject(check(new StatusError(403, 'Forbidden', 'forbidden')));
 });

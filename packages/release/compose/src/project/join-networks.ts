@@ -102,6 +102,32 @@ export async function planJoining(
   return { peers, joined, left, notes: [...notes] };
 }
 
+/**
+ * For a project's first release, which could otherwise succeed without the database that it expects in an external network.
+ * A user who may not list the policies of all namespaces only gets the plan's note.
+ * @throws ConfigError if a project of another namespace is in such a network, and `--join` does not name that network
+ */
+export async function refuseUndecidedNetworks(
+  project: Project,
+  { namespace, flags }: Pick<Facts, 'namespace' | 'flags'>,
+  { client, signal }: Access,
+): Promise<void> {
+  const decided = flags.joins.map(({ network }) => networkNameOf(project, network));
+  const open = Object.entries(project.networks ?? {}).flatMap(([key, network]) =>
+    network?.external && !decided.includes(networkNameOf(project, key)) ? [key] : [],
+  );
+  if (open.length === 0) return;
+
+  const { items = [] } = (await client.resource(policyType).list({ signal }).catch(ignoreForbidden)) ?? {};
+  const problems = open.flatMap((key) => {
+    const members = items.filter((policy) => networkMembers([policy], networkNameOf(project, key)).size > 0);
+    const others = [...new Set(members.map(({ metadata }) => metadata.namespace))].filter((other) => other !== namespace);
+    if (others.length === 0) return [];
+    return `the external network ${key} has projects in other namespaces (${others.join(', ')}); pass --join ${key}=NAMESPACE to share it with one, or --join ${key}= to stay apart`;
+  });
+  if (problems.length > 0) throw new ConfigError(problems.join('\n'));
+}
+
 type Other = Pick<NetworkLink, 'peerNamespace' | 'peerApplication'>;
 
 function projectOf({ peerNamespace, peerApplication }: Other): string {

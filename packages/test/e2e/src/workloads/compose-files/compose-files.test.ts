@@ -234,7 +234,7 @@ test('projects share a network once a user of both namespaces has joined them', 
   const reaches = (namespace: string, service: string, host: string, expected = 'one\n') =>
     eventually(`${service} to ${host}`, async () => assert.equal(await inPod(namespace, service, fetch(host)), expected));
 
-  await Promise.all([released(hub), released(one)]);
+  await Promise.all([released(hub), released(one, '--join=shared=')]);
   const [ofOne, ofHub, ofBoth] = [await userOf('one'), await userOf('hub'), await userOf('one,hub')];
   assert.match(await ofOne(one, '--join=shared=hub'), /^[12] .*you may not write NetworkPolicies in the namespace hub/s);
   await reaches('one', 'web', 'db.hub', 'none\n');
