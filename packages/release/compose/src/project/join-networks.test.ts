@@ -71,7 +71,7 @@ test('a first release must decide on an external network that another namespace 
   const check = (policies: readonly KubernetesObject[] | Error, join: readonly string[] = [], external = true) => {
     const list = async () => (policies instanceof Error ? Promise.reject(policies) : { items: policies });
     return refuseUndecidedNetworks(
-      { name: 'shop', services: {}, networks: { outer: { name: 'shared', external } } },
+      { name: 'shop', services: { web: {} }, networks: { outer: { name: 'shared', external } } },
       { namespace: 'shop', flags: parseChoices({ join }) },
       { client: { resource: () => ({ list }) } as unknown as ApiClient, signal: new AbortController().signal },
     );
@@ -81,5 +81,7 @@ test('a first release must decide on an external network that another namespace 
   await assert.doesNotReject(check([service('data')], ['shared=data']));
   await assert.doesNotReject(check([service('data')], [], false));
   await assert.doesNotReject(check([service('shop')]));
+  const production = policy('production', 'web', { [linkNames.membershipAnnotation]: { 'shop/shared': [] } });
+  await assert.doesNotReject(check([production]));
   await assert.doesNotReject(check(new StatusError(403, 'Forbidden', 'forbidden')));
 });

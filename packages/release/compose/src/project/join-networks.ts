@@ -20,7 +20,7 @@ import { ignoreForbidden } from '@flotilla/records';
 import type { Facts, Peer } from '../translate/facts.ts';
 import { manifest } from '../translate/manifest.ts';
 import { networkNameOf, type Project } from '../translate/model.ts';
-import { shortHash } from '../translate/names.ts';
+import { shortHash, toLabel } from '../translate/names.ts';
 import { createNamespace } from './create-namespace.ts';
 
 const policyType: ResourceNames = resourceTypes.networkPolicies;
@@ -119,8 +119,11 @@ export async function refuseUndecidedNetworks(
   if (open.length === 0) return;
 
   const { items = [] } = (await client.resource(policyType).list({ signal }).catch(ignoreForbidden)) ?? {};
+  // A staging site would otherwise find production's services, and be advised to join them.
+  const own = Object.keys(project.services).map((name) => toLabel(name));
+  const foreign = items.filter(({ metadata }) => !own.includes(metadata.name ?? ''));
   const problems = open.flatMap((key) => {
-    const members = items.filter((policy) => networkMembers([policy], networkNameOf(project, key)).size > 0);
+    const members = foreign.filter((policy) => networkMembers([policy], networkNameOf(project, key)).size > 0);
     const others = [...new Set(members.map(({ metadata }) => metadata.namespace))].filter((other) => other !== namespace);
     if (others.length === 0) return [];
     return `the external network ${key} has projects in other namespaces (${others.join(', ')}); pass --join ${key}=NAMESPACE to share it with one, or --join ${key}= to stay apart`;
