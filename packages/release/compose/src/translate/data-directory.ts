@@ -12,7 +12,7 @@ export interface DataCopy {
   readonly claim: string;
   /** The name of a volume of the local engine, or the path of a directory. */
   readonly from: string;
-  /** What is sent of a directory. Without it, Docker reads all the data, whoever owns it. */
+  /** What is sent of a directory. Without it, Docker reads all the data, including the files of other users. */
   readonly selection?: Selection;
   /** For edits that go into a claim that exists: the directory within it, or an empty text. */
   readonly into?: string;

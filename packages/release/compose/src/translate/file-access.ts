@@ -18,7 +18,7 @@ export function commonUser({ project, facts }: Context, services: readonly strin
 }
 
 /** The bits that let every user read an entry, and enter or run it if its owner may. */
-function readBits({ mode }: HostEntry): number {
+export function readBits({ mode }: Pick<HostEntry, 'mode'>): number {
   return mode & 0o100 ? 0o555 : 0o444;
 }
 

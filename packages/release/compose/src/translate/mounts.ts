@@ -3,6 +3,7 @@
 import { posix } from 'node:path';
 import { mebibytesText } from '@flotilla/base';
 import { composeSecretsPath } from '@flotilla/deploy';
+import { readBits } from './file-access.ts';
 import { bytesOf } from './host-entries.ts';
 import { type Context, type Member, ownValue } from './member.ts';
 import type { FileGrant, Mount } from './model.ts';
@@ -119,11 +120,7 @@ function addGrant(
     const [uid, gid] = [Number(grant.uid) || 0, Number(grant.gid) || 0];
     const text = environment === undefined ? (content ?? '') : (ownValue(facts.variables, environment) ?? '');
     const isOpen = uid + gid > 0 && storage.sent.isReadableByAll(place, /* staysInSecret */ true);
-    pod.addItem(
-      target,
-      Buffer.from(text),
-      isOpen ? { uid: 0, gid: 0, mode: mode | (mode & 0o100 ? 0o555 : 0o444) } : { uid, gid, mode },
-    );
+    pod.addItem(target, Buffer.from(text), isOpen ? { uid: 0, gid: 0, mode: mode | readBits({ mode }) } : { uid, gid, mode });
     return;
   }
 
