@@ -11,6 +11,7 @@ import { statefulSetController } from './statefulset/index.ts';
 import { taintEvictionController } from './taint-eviction/index.ts';
 
 const rejected: PodStatus = { phase: 'Failed', reason: 'NodePorts', message: 'the port is taken' };
+const evicted: PodStatus = { phase: 'Failed', reason: 'Evicted', conditions: [{ type: 'DisruptionTarget', status: 'True' }] };
 /** Ends a loop without backoff, which would keep virtual time from advancing. */
 const podsMax = 100;
 
@@ -58,12 +59,11 @@ for (const [kind, controller, fields] of workloads) {
 
   test(`a ${kind.kind} replaces an evicted pod immediately, and backs off if it is evicted again within half an hour`, async (t) => {
     const { cluster, create, events, list, node } = await start(t, ready, controller);
-    const status = { phase: 'Failed', reason: 'Evicted', conditions: [{ type: 'DisruptionTarget', status: 'True' }] };
     const secondsToReturn = async (ageMs: number) => {
       await cluster.sleep(ageMs);
       const before = node.created;
       const pod = list<Pod>(kinds.pods).find((one) => one.status?.phase === 'Running') ?? assert.fail('no pod runs');
-      cluster.storage.update(kinds.pods, 'default', pod.metadata.name, { ...pod, status }, true);
+      cluster.storage.update(kinds.pods, 'default', pod.metadata.name, { ...pod, status: evicted }, true);
       let seconds = 0;
       for (await cluster.sleep(5_000); node.created === before; seconds += 10) await cluster.sleep(10_000);
       return seconds;
@@ -128,4 +128,17 @@ test('a Job backs off while its pods are rejected', async (t) => {
   await create(kinds.jobs, 'web', { spec: { selector, manualSelector: true, template: never, backoffLimit: podsMax } });
   await cluster.sleep(59_000);
   assert.equal(node.created, 3);
+});
+
+test('a pod that was evicted before the controller saw it does not make the next eviction a repeated one', async (t) => {
+  const { cluster, create, list, remove, setStatus } = await scenario(t, replicaSetController);
+  const active = () => list<Pod>(kinds.pods).filter(({ status }) => status?.phase !== 'Failed');
+  await create(kinds.replicaSets, 'web', { spec: { ...workloadSpec(), replicas: 1 } });
+  await cluster.sleep(3_600_000);
+  const first = active()[0]!;
+  cluster.storage.put(kinds.pods, { ...first, metadata: { ...first.metadata, name: 'old', uid: 'old' }, status: evicted });
+  await remove(kinds.pods, first.metadata.name);
+
+  await setStatus(kinds.pods, active()[0]!.metadata.name, evicted);
+  assert.equal(active().length, 1);
 });
