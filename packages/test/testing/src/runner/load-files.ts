@@ -1,12 +1,15 @@
 // The entry point of a test process. Its arguments are test files.
-import { createRequire } from 'node:module';
+import { createRequire, enableCompileCache } from 'node:module';
 import { after, afterEach, before, describe } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { failureDetails, runCleanups } from '../runner-hooks.ts';
+import { compileCache } from './compile-cache.ts';
 import { markFileStart } from './file-times.ts';
 
 /** How long sockets, timers and child processes may take to close after the last test. */
 const exitDeadlineMs = 20_000;
+
+enableCompileCache(compileCache);
 
 const files = process.argv.splice(2);
 

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { type Batch, largestCluster, millicoresByCluster } from './batches.ts';
+import { compileCache } from './compile-cache.ts';
 import { createCpuCgroup } from './cpu-cgroup.ts';
 import { searchPath, testEnvironment, testSettings } from './environment.ts';
 import { formatTimes, type Times } from './file-times.ts';
@@ -50,8 +51,8 @@ export async function runBatch(batch: Batch, context: BatchContext): Promise<Fil
     env: {
       ...testEnvironment(process.env, batch.tier, forbidsSkips),
       PATH: searchPath(process.env['PATH'], ...node.searchFirst),
-      // The cache also keeps each source without its types. A cluster's daemons have the bundle's, which this would replace.
-      ...(largestCluster(batch) === 'none' && { NODE_COMPILE_CACHE: join(checkout, 'node_modules/.cache/tests') }),
+      // The variable is for the processes that tests start. A cluster's daemons have the bundle's cache, which it would replace.
+      ...(largestCluster(batch) === 'none' && { NODE_COMPILE_CACHE: compileCache }),
     },
     timeoutMs: Math.max(...batch.files.map(({ timeoutMinutes }) => timeoutMinutes)) * 60_000,
   }).finally(() => cgroup?.remove());
