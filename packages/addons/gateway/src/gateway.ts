@@ -8,6 +8,8 @@ import { claimsHttps } from './access/https-redirects.ts';
 import { RateLimits } from './access/rate-limits.ts';
 import { AccessRecord } from './access-log.ts';
 import type { AcmeChallenges } from './acme-challenges.ts';
+import { Compression } from './compression/compression.ts';
+import { Compressors } from './compression/compressors.ts';
 import { TrustedProxies } from './connections/outer-proxies.ts';
 import { changeHeaders, type HeaderStep, type HttpRewrite, joinRewrites, queryOf } from './forward/change.ts';
 import { type ClientLookup, clientAddress, forwardedRequests } from './forward/client-address.ts';
@@ -41,6 +43,7 @@ export interface GatewayDeps extends AccessDeps {
 export class Gateway {
   readonly #deps: GatewayDeps;
   readonly #forwarder: Forwarder;
+  readonly #compressors: Compressors;
   readonly #mirrors: Mirrors;
   readonly #authClient: AuthClient;
   readonly #rateLimits: RateLimits;
@@ -49,6 +52,7 @@ export class Gateway {
   constructor(deps: GatewayDeps) {
     this.#deps = deps;
     this.#forwarder = new Forwarder(deps.clock, deps.dialer);
+    this.#compressors = new Compressors(deps.clock, deps.log);
     this.#mirrors = new Mirrors(deps.dialer);
     this.#authClient = new AuthClient(deps.dialer);
     this.#rateLimits = new RateLimits(deps.clock);
@@ -153,20 +157,22 @@ export class Gateway {
     return identity.length === 0 ? granted : joinRewrites({ request: identity, response: [] }, granted);
   }
 
-  async #forward(
+  #forward(
     { request, response, isUpgrade = false }: Exchange,
     found: MatchedRule,
     { hsts, added }: Readonly<Record<'hsts' | 'added', HttpRewrite | undefined>>,
     transfer: Transfer,
   ): Promise<void> {
-    const { mirrors, timeoutMs, affinity, proxy: options } = found.rule.action;
+    const { mirrors, timeoutMs, affinity, proxy: options, compression: choice = 'off' } = found.rule.action;
     const { backend, url, change: own } = this.#deps.router.next(found, request);
     if (mirrors !== undefined && !isUpgrade) this.#copy(request, found);
     // HSTS replaces the pod's header, and a route's filter may change it in turn.
     const change = joinRewrites(joinRewrites(hsts, own), added);
-    const exchange = { request, response, isUpgrade, url, change, options, affinity, transfer, isTimed: timeoutMs !== undefined };
+    const compression = choice === 'off' || isUpgrade ? undefined : new Compression(request, choice, this.#compressors);
+    const isTimed = timeoutMs !== undefined;
+    const exchange = { request, response, isUpgrade, url, change, options, affinity, compression, transfer, isTimed };
     const forwarded = this.#forwarder.forward(exchange, backend);
-    await (timeoutMs === undefined || timeoutMs === 0 ? forwarded : this.#inTime(forwarded, timeoutMs));
+    return timeoutMs === undefined || timeoutMs === 0 ? forwarded : this.#inTime(forwarded, timeoutMs);
   }
 
   #copy(request: IncomingMessage, { rule, path }: MatchedRule): void {

@@ -41,6 +41,21 @@ export const streamsMax = 128;
  * read of a large body would pause it.
  */
 export const responseBufferBytes = 96 * 1_024;
+export const compression = {
+  /** A shorter body fits into one packet anyway. */
+  bodyBytesMin: 1_024,
+  /** For scripts, the default of 6 takes half as long again, and saves 2 %. */
+  gzipLevel: 4,
+  /** A window of 256 KiB. Browsers accept up to 8 MiB (RFC 9659), but each compressor holds its window in memory. */
+  zstdWindowLog: 18,
+  /** Responses that are compressed at the same time. Each holds up to 2 MiB, however slowly its client reads. */
+  openMax: 64,
+  /** The share of time in which compressors may work, and how far they may get ahead of it. */
+  timeShare: 0.25,
+  burstMs: 1_000,
+  /** The pause between log records about responses that these limits leave uncompressed. */
+  logPauseMs: 10 * 60_000,
+} as const;
 /** How often connections are checked for a client that has stopped reading. */
 export const stallCheckMs = 5_000;
 /** The clients whose request rates are kept, at the least. Those that have been quiet for longest are dropped. */

@@ -1,5 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Http2ServerRequest } from 'node:http2';
+import type { Compression } from '../compression/compression.ts';
 import type { Affinity } from './affinity.ts';
 import type { Endpoint } from './backend.ts';
 import type { HttpRewrite } from './change.ts';
@@ -30,6 +31,7 @@ export interface Exchange {
   /** True if the route has an overall timeout, which replaces the idle timeouts for the backend. */
   readonly isTimed?: boolean;
   readonly affinity?: Affinity | undefined;
+  readonly compression?: Compression | undefined;
   readonly transfer?: Transfer | undefined;
 }
 

@@ -59,7 +59,10 @@ export class Forwarder {
     });
 
     const maySendAgain = () => !response.headersSent && isRepeatable(request) && sends + 1 < sendsMax;
-    for (let next = await attempts.next(); next !== undefined; next = await attempts.next()) {
+    while (true) {
+      const found = attempts.next();
+      const next = found instanceof Promise ? await found : found;
+      if (next === undefined) break;
       const { endpoint, connection } = next;
       const pin = endpoint === pinned ? undefined : affinity?.pin(request, endpoint);
       const attempt = pin === undefined ? exchange : { ...exchange, change: joinRewrites(exchange.change, pin) };
@@ -73,7 +76,9 @@ export class Forwarder {
         else if (maySendAgain()) relay.interrupt();
       });
       try {
-        return await connection.send(relay);
+        await connection.send(relay);
+        if (relay.ending !== undefined) await relay.ending;
+        return;
       } catch (error) {
         relay.release();
         if (error instanceof ForwardError) throw error;

@@ -38,8 +38,8 @@ export function responseHeaders(headers: IncomingHttpHeaders, change?: HttpRewri
 }
 
 /** A response's trailers for the client. */
-export function responseTrailers(trailers: IncomingHttpHeaders): HeaderList {
-  const list = joinRepeated(endToEndHeaderList(trailers));
+export function responseTrailers(trailers: IncomingHttpHeaders, omits?: (name: string) => boolean): HeaderList {
+  const list = joinRepeated(endToEndHeaderList(trailers, omits));
   return list.map((item) => (Array.isArray(item) ? item.map(withoutPadding) : withoutPadding(item)));
 }
 

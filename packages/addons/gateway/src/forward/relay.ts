@@ -1,7 +1,9 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Writable } from 'node:stream';
 import { type Cancel, type Clock, errorMessage } from '@flotilla/base';
-import { headerObject } from '@flotilla/http';
+import { type HeaderList, headerObject } from '@flotilla/http';
+import { CompressedBody } from '../compression/compressed-body.ts';
+import { integrityFields } from '../compression/compression.ts';
 import { idleTimeoutMs, responseBufferBytes } from '../limits.ts';
 import type { Lease } from './attempts.ts';
 import { bodyTooLarge, type Exchange, ForwardError, isClientGone } from './exchange.ts';
@@ -39,6 +41,9 @@ export class Relay {
   #uploadedBytes = 0;
   #download: 'waiting' | 'headers' | 'reading' | 'blocked' | 'done' = 'waiting';
   #isComplete = false;
+  /** Takes the response body in place of the response, until the pod has sent all of it. */
+  #compressed: CompressedBody | undefined;
+  #ending: Promise<void> | undefined;
   #cancelTimer: Cancel | undefined;
 
   constructor(exchange: Exchange, clock: Clock, monitor: PodMonitor | undefined) {
@@ -52,9 +57,14 @@ export class Relay {
     return this.#upstream !== undefined;
   }
 
-  /** Whether the client has its whole response. */
+  /** Whether the pod has sent its whole response. */
   get isComplete(): boolean {
     return this.#isComplete;
+  }
+
+  /** Set if the end of a complete response is still being compressed. */
+  get ending(): Promise<void> | undefined {
+    return this.#ending;
   }
 
   /** Starts relaying the request. Call it once the backend has accepted a connection. */
@@ -66,7 +76,7 @@ export class Relay {
       return;
     }
     this.#monitor?.expectResponse();
-    response.once('close', this.#onClientGone);
+    response.on('close', this.#onClientGone);
     if (upstream.body !== null) {
       this.#upload = 'reading';
       upstream.body.on('drain', this.#onUploadDrain);
@@ -81,11 +91,17 @@ export class Relay {
    */
   headers(code: number, headers: IncomingHttpHeaders, lastPart: LastPart, reason?: string): void {
     this.#monitor?.responded();
-    const { request, response, change, transfer } = this.exchange;
+    const { request, response, change, compression, transfer } = this.exchange;
     if (transfer !== undefined) transfer.respondedMs = this.#clock.monotonicMs();
     const isHttp2 = request.httpVersionMajor === 2;
     try {
-      writeHead(response, { code, reason, list: responseHeaders(headers, change), lastPart });
+      const list = responseHeaders(headers, change);
+      const compressor = compression?.start(code, list, headers, lastPart !== 'headers');
+      if (compressor !== undefined) {
+        this.#compressed = new CompressedBody(compressor, response, (bytes) => this.#countSent(bytes));
+        this.#compressed.on('error', (error) => this.#abort(error));
+      }
+      writeHead(response, { code, reason, list, lastPart });
       if (lastPart === 'headers' || isBodiless(code, isHttp2)) {
         this.end({});
         return;
@@ -104,25 +120,29 @@ export class Relay {
   data(chunk: Buffer): void {
     this.#monitor?.responded();
     if (this.#download === 'done') return;
-    const { response, transfer } = this.exchange;
-    if (transfer !== undefined) transfer.responseBytes += chunk.length;
-    const hasRoom = response.write(chunk) || response.writableLength < responseBufferBytes;
+    if (this.#compressed === undefined) this.#countSent(chunk.length);
+    const sink: Writable = this.#compressed ?? this.exchange.response;
+    const hasRoom = sink.write(chunk) || sink.writableLength < responseBufferBytes;
     if (this.#download === 'blocked') return;
     this.#download = hasRoom ? 'reading' : 'blocked';
     if (!hasRoom) {
       this.#upstream?.pause();
-      response.once('drain', this.#onDownloadDrain);
+      sink.once('drain', this.#onDownloadDrain);
     }
     this.#restartTimer();
   }
 
   end(trailers: IncomingHttpHeaders): void {
     if (this.#download === 'done') return;
-    const { response } = this.exchange;
+    const compressed = this.#compressed;
+    this.#compressed = undefined;
     this.release();
-    const list = responseTrailers(trailers);
-    if (list.length > 0) response.addTrailers(headerObject(list));
-    response.end();
+    if (compressed === undefined) this.#endResponse(responseTrailers(trailers));
+    else {
+      const list = responseTrailers(trailers, (name) => integrityFields.includes(name));
+      this.#ending = compressed.finish().then(() => this.#endResponse(list));
+      this.#ending.catch(() => {}); // It may fail before the caller waits for it.
+    }
     this.#isComplete = true;
   }
 
@@ -133,16 +153,30 @@ export class Relay {
 
   /** Detaches from the client. The rest of a started request body is discarded, for clients that read only after they have sent it all. */
   release(): void {
-    const { request, response } = this.exchange;
+    const { request } = this.exchange;
     this.#cancelTimer?.();
-    response.off('close', this.#onClientGone).off('drain', this.#onDownloadDrain);
+    this.#compressed?.destroy();
     this.#upstream?.body?.off('drain', this.#onUploadDrain);
     if (this.#upload !== 'done') request.off('data', this.#onUploadData).off('end', this.#onUploadEnd).resume();
     this.#upload = 'done';
     this.#download = 'done';
   }
 
-  readonly #onClientGone = (): void => this.#abort(new ForwardError(499, 'the client closed the request'));
+  #endResponse(trailers: HeaderList): void {
+    const { response } = this.exchange;
+    if (trailers.length > 0) response.addTrailers(headerObject(trailers));
+    response.end();
+  }
+
+  #countSent(bytes: number): void {
+    const { transfer } = this.exchange;
+    if (transfer !== undefined) transfer.responseBytes += bytes;
+  }
+
+  // The response's listeners check the state, which is cheaper than removing them.
+  readonly #onClientGone = (): void => {
+    if (this.#download !== 'done') this.#abort(new ForwardError(499, 'the client closed the request'));
+  };
 
   readonly #onUploadData = (chunk: Buffer): void => {
     const { request, options } = this.exchange;
@@ -172,6 +206,7 @@ export class Relay {
   };
 
   readonly #onDownloadDrain = (): void => {
+    if (this.#download === 'done') return;
     this.#download = 'reading';
     this.#restartTimer();
     this.#upstream?.resume();

@@ -1,4 +1,5 @@
 import { errorMessage } from '@flotilla/base';
+import { type CompressionChoice, readCompression } from '../compression/choice.ts';
 import type { CompilePattern } from '../routing/patterns.ts';
 import type { Action, Destination } from '../routing/rule.ts';
 import { weightedChoice } from '../routing/weighted-choice.ts';
@@ -37,7 +38,8 @@ export function compileRoute(kind: RouteKind, route: HTTPRoute, resolve: Resolve
   const rules = Array.isArray(route.spec?.rules) ? (route.spec.rules as readonly RouteRule[]) : [{}];
   if (kind !== 'HTTPRoute' && kind !== 'GRPCRoute') return compileStreamRoute(rules, resolve);
   const compiler = new RouteCompiler(kind === 'GRPCRoute', resolve, compile);
-  for (const [at, rule] of rules.entries()) compiler.add(at, rule);
+  const compression = readCompression(route.metadata.annotations, (problem) => compiler.doubts.push(problem));
+  for (const [at, rule] of rules.entries()) compiler.add(at, rule, compression);
   return { ...compiler, ruleCount: rules.length };
 }
 
@@ -76,7 +78,7 @@ class RouteCompiler {
   }
 
   /** The valid matches of an invalid rule respond with an error: their requests must not skip a filter, or match another rule. */
-  add(at: number, rule: RouteRule): void {
+  add(at: number, rule: RouteRule, compression: CompressionChoice): void {
     const guarded = <T>(read: () => T) => attempt(this.problems, at, read);
     guarded(() => {
       const { matches = [] } = rule;
@@ -85,7 +87,7 @@ class RouteCompiler {
         const prefix = match.pathType === 'Prefix' && matches.length <= 1 ? match.path : undefined;
         const valid = this.problems.has(at) ? undefined : guarded(() => this.#actionOf(rule, prefix));
         const action = valid ?? closedAction(problemOf(this.problems.get(at)));
-        this.parts.push({ ...match, action: this.#isGrpc ? grpcAction(action) : action });
+        this.parts.push({ ...match, action: this.#isGrpc ? grpcAction(action) : { ...action, compression } });
       }
       if (redirectsToSameUrl(rule)) this.doubts.push(`rules[${at}] redirects requests to their own URL`);
       for (const field of experimentalFields)

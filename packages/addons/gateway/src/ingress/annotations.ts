@@ -1,6 +1,7 @@
-import type { Ingress } from '@flotilla/api';
+import { type Ingress, siteCompression } from '@flotilla/api';
 import { timerMsMax } from '@flotilla/base';
 import type { Access } from '../access/access.ts';
+import { readCompression } from '../compression/choice.ts';
 import type { AffinityCookie } from '../forward/affinity.ts';
 import type { ProxyOptions } from '../forward/exchange.ts';
 import type { CompilePattern } from '../routing/patterns.ts';
@@ -25,7 +26,7 @@ export interface Annotations {
   readonly redirectsWww: boolean;
   readonly canary: Canary | undefined;
   readonly affinity: AffinityCookie | undefined;
-  readonly action: Pick<Action, 'cors' | 'redirectFor' | 'isLogged'>;
+  readonly action: Pick<Action, 'cors' | 'redirectFor' | 'isLogged' | 'compression'>;
   readonly proxy: ProxyOptions;
   readonly access: Access;
   /** Access restrictions that cannot be enforced. If there are any, all requests to the Ingress are rejected. */
@@ -44,7 +45,11 @@ export function readAnnotations({ metadata }: Ingress, compileSearch: CompilePat
   const { annotations = {}, namespace = '', uid = '' } = metadata;
   const reader = new AnnotationReader(annotations, compileSearch);
   const canary = readCanary(reader);
-  if (canary !== undefined) reader.ignoreRest('has no effect on a canary, which uses the annotations of its main Ingress');
+  if (canary !== undefined) {
+    const reason = 'has no effect on a canary, which uses the annotations of its main Ingress';
+    reader.ignoreRest(reason);
+    if (siteCompression.annotation in annotations) reader.ignored.push(`${siteCompression.annotation} ${reason}`);
+  }
 
   const rewriteTarget = reader.take('rewrite-target', parseRewriteTarget);
   const protocol = reader.take('backend-protocol', (text) => oneOf('HTTP', 'HTTPS', 'GRPC', 'GRPCS')(text.toUpperCase()));
@@ -63,6 +68,7 @@ export function readAnnotations({ metadata }: Ingress, compileSearch: CompilePat
       cors: readCors(reader),
       redirectFor: readRedirect(reader),
       isLogged: reader.take('enable-access-log', parseBoolean),
+      compression: readCompression(annotations, (problem) => reader.ignored.push(problem)),
     },
     proxy: {
       connectTimeoutMs: reader.take('proxy-connect-timeout', parseTimeoutMs),

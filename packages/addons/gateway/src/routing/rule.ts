@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { IngressBackend, Persisted } from '@flotilla/api';
 import type { Access } from '../access/access.ts';
+import type { CompressionChoice } from '../compression/choice.ts';
 import type { Affinity } from '../forward/affinity.ts';
 import type { BackendTls } from '../forward/backend.ts';
 import type { HttpRewrite } from '../forward/change.ts';
@@ -91,6 +92,8 @@ export interface Action {
   readonly isLogged?: boolean | undefined;
   readonly access?: Access | undefined;
   readonly proxy?: ProxyOptions;
+  /** Nothing is compressed without it. */
+  readonly compression?: CompressionChoice;
   /**
    * Rewrites the request URL.
    * @param query the client's query string, including the `?`
