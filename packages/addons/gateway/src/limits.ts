@@ -41,6 +41,8 @@ export const streamsMax = 128;
  * read of a large body would pause it.
  */
 export const responseBufferBytes = 96 * 1_024;
+/** The buffers of relayed bodies are collected after this many bytes. */
+export const bodyGarbageBytes = 8 * 1_048_576;
 export const compression = {
   /** A shorter body fits into one packet anyway. */
   bodyBytesMin: 1_024,

@@ -22,6 +22,7 @@ export function http1Server(serve: Serve): Server {
     requestTimeout: 0, // `Relay` times out requests that make no progress
     headersTimeout: idleTimeoutMs,
     keepAliveTimeout: keepAliveMs,
+    optimizeEmptyRequests: true, // a request without a body emits no events
   });
   server.maxHeadersCount = 0; // by default, Node.js silently drops the headers beyond a count; `maxHeaderSize` still applies
 

@@ -1,5 +1,6 @@
 import type { Cancel, Clock } from '@flotilla/base';
 import { podChecks } from '../limits.ts';
+import { SlotSet } from './slot-set.ts';
 
 /** No process can listen on port 0, so a live kernel refuses it: unseen by the application, and even if its accept queue is full. */
 export const closedPort = 0;
@@ -38,7 +39,7 @@ const reachable: State = { name: 'reachable' };
 export class PodMonitor {
   readonly #port: number;
   readonly #deps: PodMonitorDeps;
-  readonly #listeners = new Set<PodListener>();
+  readonly #listeners = new SlotSet<PodListener>();
   #state = reachable;
   #hasEverResponded = false;
   #recoveryRounds: number = podChecks.recoveryRounds;
@@ -92,9 +93,9 @@ export class PodMonitor {
 
   /** Registers a connection or request, until the result is called. */
   watch(listener: PodListener): Cancel {
-    this.#listeners.add(listener);
+    const remove = this.#listeners.add(listener);
     return () => {
-      this.#listeners.delete(listener);
+      remove();
       if (this.#listeners.size === 0) this.#schedule();
     };
   }
@@ -176,7 +177,7 @@ export class PodMonitor {
   }
 
   #notify(event: 'unreachable' | 'lost'): void {
-    for (const listener of [...this.#listeners]) listener(event);
+    for (const listener of this.#listeners.items()) listener(event);
   }
 
   #remove(): void {

@@ -1,5 +1,6 @@
 import type { Http2Session, Http2Stream } from 'node:http2';
 import type { Cancel, Clock } from '@flotilla/base';
+import { SlotSet } from './slot-set.ts';
 
 const mebibyte = 2 ** 20;
 /** The protocol's default, with which every connection starts. */
@@ -28,7 +29,7 @@ interface BacklogLimits {
 
 interface Connection {
   readonly session: Http2Session;
-  readonly streams: Set<Http2Stream>;
+  readonly streams: SlotSet<Http2Stream>;
   windowBytes: number;
   /** The shortest that was measured. */
   roundTripMs: number;
@@ -60,7 +61,7 @@ export class ReceiveWindows {
 
   /** Takes charge of a session that was created with `initialWindowSize`. */
   manage(session: Http2Session): TrackStream {
-    const streams = new Set<Http2Stream>();
+    const streams = new SlotSet<Http2Stream>();
     const connection = {
       session,
       streams,
@@ -79,8 +80,7 @@ export class ReceiveWindows {
   }
 
   #track(connection: Connection, stream: Http2Stream): void {
-    connection.streams.add(stream);
-    stream.on('close', () => connection.streams.delete(stream));
+    stream.on('close', connection.streams.add(stream));
 
     let readBytes = 0;
     const onRead = (chunk: Buffer) => {
@@ -139,7 +139,7 @@ export class ReceiveWindows {
   #backlogs(): { connection: Connection; stream: Http2Stream; bytes: number }[] {
     const backlogs = [];
     for (const connection of this.#watched)
-      for (const stream of connection.streams) {
+      for (const stream of connection.streams.items()) {
         const bytes = backlogOf(stream);
         if (bytes > 0) backlogs.push({ connection, stream, bytes });
       }

@@ -6,6 +6,7 @@ import { CompressedBody } from '../compression/compressed-body.ts';
 import { integrityFields } from '../compression/compression.ts';
 import { idleTimeoutMs, responseBufferBytes } from '../limits.ts';
 import type { Lease } from './attempts.ts';
+import { countBodyGarbage } from './body-garbage.ts';
 import { bodyTooLarge, type Exchange, ForwardError, isClientGone } from './exchange.ts';
 import { responseHeaders, responseTrailers } from './headers.ts';
 import type { PodMonitor } from './pod-monitor.ts';
@@ -120,6 +121,7 @@ export class Relay {
   data(chunk: Buffer): void {
     this.#monitor?.responded();
     if (this.#download === 'done') return;
+    countBodyGarbage(chunk.length);
     if (this.#compressed === undefined) this.#countSent(chunk.length);
     const sink: Writable = this.#compressed ?? this.exchange.response;
     const hasRoom = sink.write(chunk) || sink.writableLength < responseBufferBytes;
@@ -180,6 +182,7 @@ export class Relay {
 
   readonly #onUploadData = (chunk: Buffer): void => {
     const { request, options } = this.exchange;
+    countBodyGarbage(chunk.length);
     this.#uploadedBytes += chunk.length;
     if (options?.bodyBytesMax !== undefined && this.#uploadedBytes > options.bodyBytesMax) {
       this.#abort(bodyTooLarge(options.bodyBytesMax));
