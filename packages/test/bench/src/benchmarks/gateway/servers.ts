@@ -34,7 +34,8 @@ export async function startBackend(folder: string): Promise<void> {
   writeFileSync(join(folder, 'small'), 'x'.repeat(200));
   writeFileSync(join(folder, 'medium'), 'x'.repeat(65_536));
   writeFileSync(join(folder, 'large'), 'x'.repeat(8 * mebibyte));
-  const server = `server { listen ${backend.host}:${backend.port} reuseport; sendfile on; root ${folder}; }`;
+  const types = 'types { text/javascript js; text/css css; }';
+  const server = `server { listen ${backend.host}:${backend.port} reuseport; sendfile on; root ${folder}; ${types} }`;
   await startNginx(folder, 'backend', server, backend.host, backend.port);
 }
 
@@ -64,6 +65,16 @@ export async function startTraefik(folder: string, { certFile, keyFile }: TestPa
     `--entryPoints.https.address=${host}:${port}`,
     `--providers.file.filename=${routes}`,
   ]);
+  await servingSite(host);
+  return { host, port, pids: [pid] };
+}
+
+/** Starts `bare-proxy.ts`, with the gateway's flags and allocator settings. */
+export async function startBareProxy({ certFile, keyFile }: TestPair): Promise<Peer> {
+  const host = '127.200.0.5';
+  const program = [join(import.meta.dirname, 'bare-proxy.ts'), host, `${port}`, certFile, keyFile];
+  const args = [...nodeFlags('gateway'), ...program, `http://${backend.host}:${backend.port}`];
+  const { pid } = new Daemon(process.execPath, args, { env: mallocSettings });
   await servingSite(host);
   return { host, port, pids: [pid] };
 }
