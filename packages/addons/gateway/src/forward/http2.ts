@@ -116,7 +116,13 @@ async function dispatch({ session, track }: Connection, relay: Relay): Promise<v
         if (hasHeaders && (received !== undefined || stream.rstCode === constants.NGHTTP2_NO_ERROR)) resolve(received ?? {});
         else onReset();
       });
-      relay.start({ body: endStream ? null : stream, pause: () => stream.pause(), resume: () => stream.resume(), abort: reject });
+      relay.start({
+        body: endStream ? null : stream,
+        isHttp2: true,
+        pause: () => stream.pause(),
+        resume: () => stream.resume(),
+        abort: reject,
+      });
     });
     relay.end(trailers);
     // A finished stream closes within this turn. Resetting each one looks like a rapid-reset attack to the pod.

@@ -16,6 +16,7 @@ import { isBodiless, type LastPart, writeHead } from './write-head.ts';
 export interface Upstream {
   /** Receives the request body; null if there is none. */
   readonly body: Writable | null;
+  readonly isHttp2?: boolean;
   pause(): void;
   resume(): void;
   abort(error: Error): void;
@@ -228,9 +229,10 @@ export class Relay {
     if (this.#download === 'done') return;
     if (this.#download === 'blocked') this.#failAfter(idleTimeoutMs, 408, 'waiting for the client to read the response');
     else if (this.#download === 'waiting' && this.#upload === 'reading') {
-      // A gRPC call may pause in both directions, for as long as its route allows.
-      if (isTimed !== true || !isGrpc(this.exchange))
-        this.#failAfter(Math.max(readTimeoutMs ?? 0, idleTimeoutMs), 408, 'waiting for the request body');
+      // Only a gRPC call may pause for as long as its route allows. Any client can claim to make one, so the pod must have HTTP/2 too.
+      const mayPause = this.#upstream?.isHttp2 === true && isGrpc(this.exchange);
+      const delayMs = mayPause ? Math.max(readTimeoutMs ?? 0, idleTimeoutMs) : idleTimeoutMs;
+      if (!mayPause || isTimed !== true) this.#failAfter(delayMs, 408, 'waiting for the request body');
     } else if (isTimed === true) return;
     else if (this.#download !== 'waiting') {
       if (readTimeoutMs !== undefined) this.#failAfter(readTimeoutMs, 504, 'reading the response from the pod');
