@@ -1,9 +1,9 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Http2ServerRequest } from 'node:http2';
-import type { Compression } from '../compression/compression.ts';
 import type { Affinity } from './affinity.ts';
 import type { Endpoint } from './backend.ts';
 import type { HttpRewrite } from './change.ts';
+import type { Compression } from './compression/compression.ts';
 
 /** Per-route forwarding settings. Unset fields have the defaults in `limits.ts`. */
 export interface ProxyOptions {

@@ -1,5 +1,5 @@
 import { errorMessage } from '@flotilla/base';
-import { type CompressionChoice, readCompression } from '../compression/choice.ts';
+import { type CompressionChoice, readCompression } from '../forward/compression/choice.ts';
 import type { CompilePattern } from '../routing/patterns.ts';
 import type { Action, Destination } from '../routing/rule.ts';
 import { weightedChoice } from '../routing/weighted-choice.ts';

@@ -1,8 +1,8 @@
 import { type Ingress, siteCompression } from '@flotilla/api';
 import { timerMsMax } from '@flotilla/base';
 import type { Access } from '../access/access.ts';
-import { readCompression } from '../compression/choice.ts';
 import type { AffinityCookie } from '../forward/affinity.ts';
+import { readCompression } from '../forward/compression/choice.ts';
 import type { ProxyOptions } from '../forward/exchange.ts';
 import type { CompilePattern } from '../routing/patterns.ts';
 import type { Action, Canary } from '../routing/rule.ts';

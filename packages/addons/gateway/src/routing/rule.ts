@@ -1,10 +1,10 @@
 import type { IncomingMessage } from 'node:http';
 import type { IngressBackend, Persisted } from '@flotilla/api';
 import type { Access } from '../access/access.ts';
-import type { CompressionChoice } from '../compression/choice.ts';
 import type { Affinity } from '../forward/affinity.ts';
 import type { BackendTls } from '../forward/backend.ts';
 import type { HttpRewrite } from '../forward/change.ts';
+import type { CompressionChoice } from '../forward/compression/choice.ts';
 import type { Cors } from '../forward/cors.ts';
 import type { ProxyOptions } from '../forward/exchange.ts';
 import type { Redirect } from '../forward/redirect.ts';

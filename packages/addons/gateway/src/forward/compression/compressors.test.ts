@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { zstdDecompressSync } from 'node:zlib';
 import { defined, ManualClock, silentLogger } from '@flotilla/base';
 import { until } from '@flotilla/testing';
-import { compression as limits, responseBufferBytes } from '../limits.ts';
+import { compression as limits, responseBufferBytes } from '../../limits.ts';
 import { CompressedBody } from './compressed-body.ts';
 import { Compressors } from './compressors.ts';
 

@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { HeaderList } from '@flotilla/http';
-import { changeHeaders, type HeaderStep } from '../forward/change.ts';
-import { compression as limits } from '../limits.ts';
+import { compression as limits } from '../../limits.ts';
+import { changeHeaders, type HeaderStep } from '../change.ts';
 import type { CompressionChoice } from './choice.ts';
 import type { Compressor, Compressors } from './compressors.ts';
 import { compressedTag, originalTags } from './entity-tags.ts';

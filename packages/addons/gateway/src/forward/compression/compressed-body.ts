@@ -1,6 +1,6 @@
 import { Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
-import { responseBufferBytes } from '../limits.ts';
+import { responseBufferBytes } from '../../limits.ts';
 import type { Compressor } from './compressors.ts';
 
 type Done = (error?: Error | null) => void;

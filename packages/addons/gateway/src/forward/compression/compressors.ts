@@ -1,7 +1,7 @@
 import type { Transform } from 'node:stream';
 import { constants, createGzip, createZstdCompress } from 'node:zlib';
 import type { Clock, Logger } from '@flotilla/base';
-import { compression as limits } from '../limits.ts';
+import { compression as limits } from '../../limits.ts';
 import type { Encoding } from './negotiation.ts';
 
 /** A zlib stream that flushes each write, and so holds nothing back. */

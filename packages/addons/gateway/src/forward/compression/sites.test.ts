@@ -10,10 +10,10 @@ import { after, before, describe, test } from 'node:test';
 import { createGunzip, createZstdDecompress } from 'node:zlib';
 import { siteCompression } from '@flotilla/api';
 import { eventually } from '@flotilla/testing';
-import { compression as limits } from '../limits.ts';
-import { type CallOptions, startCall } from '../testing/calls.ts';
-import { GatewayApiFixture } from '../testing/gateway-api-fixture.ts';
-import { gatewayDefinitions } from '../testing/gateway-definitions.ts';
+import { compression as limits } from '../../limits.ts';
+import { type CallOptions, startCall } from '../../testing/calls.ts';
+import { GatewayApiFixture } from '../../testing/gateway-api-fixture.ts';
+import { gatewayDefinitions } from '../../testing/gateway-definitions.ts';
 
 const { annotation } = siteCompression;
 const decoders = { gzip: createGunzip, zstd: createZstdDecompress };
