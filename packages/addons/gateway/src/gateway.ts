@@ -168,7 +168,9 @@ export class Gateway {
     if (mirrors !== undefined && !isUpgrade) this.#copy(request, found);
     // HSTS replaces the pod's header, and a route's filter may change it in turn.
     const change = joinRewrites(joinRewrites(hsts, own), added);
-    const compression = choice === 'off' || isUpgrade ? undefined : new Compression(request, choice, this.#compressors);
+    const { namespace } = found.rule.owner;
+    const compression =
+      choice === 'off' || isUpgrade ? undefined : new Compression(request, choice, this.#compressors, namespace);
     const isTimed = timeoutMs !== undefined;
     const exchange = { request, response, isUpgrade, url, change, options, affinity, compression, transfer, isTimed };
     const forwarded = this.#forwarder.forward(exchange, backend);

@@ -52,6 +52,8 @@ export const compression = {
   zstdWindowLog: 18,
   /** Responses that are compressed at the same time. Each holds up to 2 MiB, however slowly its client reads. */
   openMax: 64,
+  /** So that the slow readers or quiet streams of one namespace leave compressors for the others. */
+  namespaceOpenMax: 48,
   /** The share of time in which compressors may work, and how far they may get ahead of it. */
   timeShare: 0.25,
   burstMs: 1_000,

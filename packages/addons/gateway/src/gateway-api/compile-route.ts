@@ -1,3 +1,4 @@
+import { siteCompression } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { type CompressionChoice, readCompression } from '../forward/compression/choice.ts';
 import type { CompilePattern } from '../routing/patterns.ts';
@@ -38,7 +39,10 @@ export function compileRoute(kind: RouteKind, route: HTTPRoute, resolve: Resolve
   const rules = Array.isArray(route.spec?.rules) ? (route.spec.rules as readonly RouteRule[]) : [{}];
   if (kind !== 'HTTPRoute' && kind !== 'GRPCRoute') return compileStreamRoute(rules, resolve);
   const compiler = new RouteCompiler(kind === 'GRPCRoute', resolve, compile);
-  const compression = readCompression(route.metadata.annotations, (problem) => compiler.doubts.push(problem));
+  const { annotations = {} } = route.metadata;
+  const compression = readCompression(kind === 'HTTPRoute' ? annotations : {}, (problem) => compiler.doubts.push(problem));
+  if (kind === 'GRPCRoute' && siteCompression.annotation in annotations)
+    compiler.doubts.push(`${siteCompression.annotation} has no effect on a GRPCRoute`);
   for (const [at, rule] of rules.entries()) compiler.add(at, rule, compression);
   return { ...compiler, ruleCount: rules.length };
 }

@@ -68,7 +68,7 @@ export function readAnnotations({ metadata }: Ingress, compileSearch: CompilePat
       cors: readCors(reader),
       redirectFor: readRedirect(reader),
       isLogged: reader.take('enable-access-log', parseBoolean),
-      compression: readCompression(annotations, (problem) => reader.ignored.push(problem)),
+      compression: readCompression(canary === undefined ? annotations : {}, (problem) => reader.ignored.push(problem)),
     },
     proxy: {
       connectTimeoutMs: reader.take('proxy-connect-timeout', parseTimeoutMs),

@@ -13,6 +13,7 @@ export class CompressedBody extends Writable {
   readonly #compressor: Compressor;
   readonly #response: Writable;
   #onRoom: Done | undefined;
+  #inputBytes = 0;
 
   /** @param onOutput gets the size of each compressed chunk */
   constructor(compressor: Compressor, response: Writable, onOutput: (bytes: number) => void) {
@@ -35,14 +36,19 @@ export class CompressedBody extends Writable {
   }
 
   override _writev(chunks: readonly { readonly chunk: Buffer }[], done: Done): void {
-    this.#compressor.write(Buffer.concat(chunks.map(({ chunk }) => chunk)), (error) => {
+    const input = Buffer.concat(chunks.map(({ chunk }) => chunk));
+    this.#inputBytes += input.length;
+    this.#compressor.write(input, (error) => {
       if (error || this.writableEnded || this.#response.writableLength < responseBufferBytes) done(error);
       else this.#onRoom = done;
     });
   }
 
   override _final(done: Done): void {
-    this.#compressor.stream.once('end', done).end();
+    // An HTTP/2 pod can break off without an error. The client would not notice, because it gets no Content-Length.
+    const { stream, declaredBytes = this.#inputBytes } = this.#compressor;
+    if (this.#inputBytes === declaredBytes) stream.once('end', done).end();
+    else done(new Error(`the pod sent ${this.#inputBytes} of ${declaredBytes} bytes`));
   }
 
   override _destroy(error: Error | null, done: Done): void {

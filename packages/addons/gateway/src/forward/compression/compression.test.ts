@@ -22,7 +22,7 @@ const notModified = { 'content-type': undefined, 'content-length': undefined, 'a
 function exchange({ choice = 'assets', method = 'GET', httpVersion = '1.1', request, code = 200, response }: Case) {
   const pod: IncomingHttpHeaders = { 'accept-encoding': 'gzip, deflate, br, zstd', ...request };
   const compressors = new Compressors(new ManualClock(), silentLogger);
-  const compression = new Compression({ method, httpVersion, headers: pod } as IncomingMessage, choice, compressors);
+  const compression = new Compression({ method, httpVersion, headers: pod } as IncomingMessage, choice, compressors, 'shop');
   const received = { ...script, ...response };
   const list = endToEndHeaderList(received);
   const compressor = compression.start(code, list, received, true);
@@ -38,7 +38,7 @@ test("a compressed response has its own weak ETag, and neither the pod's length 
     vary: 'Accept-Encoding',
   });
   assert.equal(exchange({ response: { etag: 'W/"v1"' } }).client['etag'], 'W/"v1"');
-  assert.equal(exchange({ response: { etag: 'unquoted' } }).client['etag'], undefined);
+  assert.ok(exchange({ response: { etag: undefined } }).isCompressed);
 });
 
 test("the encoding follows the client's weights", () => {
@@ -85,6 +85,8 @@ test('a response that no client would get compressed is unchanged', () => {
     { response: { 'content-disposition': 'attachment; filename=app.js' } },
     { response: { 'content-digest': 'sha-256=:AAAA:' } },
     { response: { 'content-md5': 'AAAA' } },
+    { response: { etag: 'unquoted' } },
+    { response: { 'content-type': 'text/javascript; charset=utf-8, text/html' } },
   ];
   for (const one of cases) {
     const { client, isCompressed } = exchange(one);
@@ -131,4 +133,10 @@ test('a 304 describes the copy that the client has', () => {
   assert.deepEqual(revalidate('W/"v1+zstd"'), { etag: 'W/"v1+zstd"', vary: 'Accept-Encoding' });
   assert.deepEqual(revalidate('"v1"'), { etag: '"v1"' });
   assert.deepEqual(revalidate('W/"v1"', { etag: 'W/"v1"', vary: 'Origin' }), { etag: 'W/"v1"', vary: 'Origin,Accept-Encoding' });
+
+  const response = { ...notModified, etag: 'W/"v1"', vary: 'Origin' };
+  assert.equal(
+    exchange({ request: { 'accept-encoding': undefined }, code: 304, response }).client['vary'],
+    'Origin,Accept-Encoding',
+  );
 });

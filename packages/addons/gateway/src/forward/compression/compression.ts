@@ -7,10 +7,13 @@ import type { Compressor, Compressors } from './compressors.ts';
 import { compressedTag, originalTags } from './entity-tags.ts';
 import { type Encoding, encodingFor, noTransform } from './negotiation.ts';
 
-/** The size of a compressed response can reveal a secret that stands beside a visitor's input, which assets rarely have. */
+/**
+ * The size of a compressed response can reveal a secret that stands beside a visitor's input, which assets rarely have.
+ * A comma joins a second type, which browsers would use.
+ */
 const contentTypes = {
-  assets: /^(?:(?:text|application)\/(?:x-)?(?:java|ecma)script|text\/css|image\/svg\+xml)\s*(?:;|$)/i,
-  text: /^(?:text\/(?!event-stream)[\w.+-]+|application\/(?:(?:x-)?(?:javascript|ecmascript|ndjson|yaml)|json|xml)|\w+\/[\w.-]+\+(?:json|xml))\s*(?:;|$)/i,
+  assets: /^(?:(?:text|application)\/(?:x-)?(?:java|ecma)script|text\/css|image\/svg\+xml)\s*(?:;[^,]*)?$/i,
+  text: /^(?:text\/(?!event-stream)[\w.+-]+|application\/(?:(?:x-)?(?:javascript|ecmascript|ndjson|yaml)|json|xml)|\w+\/[\w.-]+\+(?:json|xml))\s*(?:;[^,]*)?$/i,
 };
 
 /** These fields describe the pod's own bytes. */
@@ -21,14 +24,16 @@ export class Compression {
   readonly #request: IncomingMessage;
   readonly #types: RegExp;
   readonly #compressors: Compressors;
+  readonly #namespace: string;
   /** As the client sent it. */
   readonly #ifNoneMatch: string | undefined;
 
   /** Restores the pod's entity tags in the request's conditions. */
-  constructor(request: IncomingMessage, choice: Exclude<CompressionChoice, 'off'>, compressors: Compressors) {
+  constructor(request: IncomingMessage, choice: Exclude<CompressionChoice, 'off'>, compressors: Compressors, namespace: string) {
     this.#request = request;
     this.#types = contentTypes[choice];
     this.#compressors = compressors;
+    this.#namespace = namespace;
 
     const { headers } = request;
     this.#ifNoneMatch = headers['if-none-match'];
@@ -59,7 +64,7 @@ export class Compression {
     const encoding = encodingFor(this.#request);
     if (encoding === undefined) return undefined;
 
-    const compressor = this.#compressors.open(encoding, bytes);
+    const compressor = this.#compressors.open(encoding, bytes, this.#namespace);
     if (compressor !== undefined) describeEncoding(list, encoding);
     return compressor;
   }
@@ -67,8 +72,11 @@ export class Compression {
   /** A cache replaces the headers of its copy with those of a 304, which rarely has a Content-Type. */
   #describeCachedCopy(list: HeaderList): void {
     const encoding = encodingFor(this.#request);
-    if (encoding === undefined) return;
     const tag = fieldOf(list, 'etag') ?? '';
+    // All copies share a weak tag, so a shared cache may apply this to a compressed one.
+    if (tag.startsWith('W/') && fieldOf(list, 'vary') !== undefined) addVary(list);
+    if (encoding === undefined) return;
+
     const cachedTag = compressedTag(tag, encoding);
     const isCompressed = cachedTag !== undefined && cachedTag !== tag && this.#ifNoneMatch?.includes(cachedTag);
     if (isCompressed) changeHeaders(list, [{ verb: 'set', name: 'etag', value: cachedTag }]);
@@ -79,6 +87,8 @@ export class Compression {
 function mustKeepBytes(list: HeaderList): boolean {
   if (fieldOf(list, 'content-encoding') !== undefined) return true;
   if (noTransform.test(fieldOf(list, 'cache-control') ?? '')) return true;
+  // An invalid tag has no weak form, and without a tag the client could not revalidate its copy.
+  if (compressedTag(fieldOf(list, 'etag') ?? '""', 'gzip') === undefined) return true;
   if (/^attachment\b/i.test(fieldOf(list, 'content-disposition') ?? '')) return true;
   return integrityFields.some((name) => fieldOf(list, name) !== undefined);
 }

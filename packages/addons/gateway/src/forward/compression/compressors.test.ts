@@ -15,7 +15,7 @@ function setUp() {
   const clock = new ManualClock();
   const logged: object[] = [];
   const compressors = new Compressors(clock, { ...silentLogger, info: (fields: object) => void logged.push(fields) });
-  const open = () => defined(compressors.open('zstd', undefined), 'a compressor');
+  const open = (namespace = 'shop') => defined(compressors.open('zstd', undefined, namespace), 'a compressor');
   /** Compresses a body, which takes this long. */
   const work = async (ms: number) => {
     const { stream, write } = open();
@@ -29,18 +29,26 @@ function setUp() {
 
 test('only so many compressors exist, however many clients are slow', async () => {
   const { compressors, logged, open } = setUp();
-  const streams = Array.from({ length: limits.openMax }, () => open().stream);
-  for (let i = 0; i < 5_000; i++) assert.equal(compressors.open('gzip', undefined), undefined);
+  const streams = Array.from({ length: limits.openMax }, (_, i) => open(`shop-${i}`).stream);
+  for (let i = 0; i < 5_000; i++) assert.equal(compressors.open('gzip', undefined, 'shop'), undefined);
   assert.deepEqual(logged, [{ reason: '64 responses are being compressed already' }]);
 
   await Promise.all(streams.map((stream) => once(stream.destroy(), 'close')));
   open().stream.destroy();
 });
 
+test('the slow clients of one namespace leave compressors for another', () => {
+  const { compressors, logged, open } = setUp();
+  const slow = Array.from({ length: limits.namespaceOpenMax }, () => open());
+  assert.equal(compressors.open('gzip', undefined, 'shop'), undefined);
+  assert.deepEqual(logged, [{ reason: '48 responses of namespace shop are being compressed already' }]);
+  for (const { stream } of [...slow, open('blog')]) stream.destroy();
+});
+
 test('compression stops while it takes too much time, and resumes within seconds', async () => {
   const { clock, compressors, logged, work } = setUp();
   await work(60_000);
-  assert.equal(compressors.open('zstd', undefined), undefined);
+  assert.equal(compressors.open('zstd', undefined, 'shop'), undefined);
   assert.deepEqual(logged, [{ reason: 'the CPU is short' }]);
 
   clock.advance(5_000);

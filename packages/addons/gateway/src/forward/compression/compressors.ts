@@ -7,6 +7,8 @@ import type { Encoding } from './negotiation.ts';
 /** A zlib stream that flushes each write, and so holds nothing back. */
 export interface Compressor {
   readonly stream: Transform;
+  /** The length of the body, if the pod has declared it. */
+  readonly declaredBytes: number | undefined;
   /** Compresses on the thread pool. */
   write(bytes: Buffer, done: (error?: Error | null) => void): void;
 }
@@ -18,7 +20,8 @@ export interface Compressor {
 export class Compressors {
   readonly #clock: Clock;
   readonly #log: Logger;
-  #open = 0;
+  /** The namespace of each open compressor's site. */
+  readonly #open: string[] = [];
   #working = 0;
   /** How much longer compressors may work before new responses go without. */
   #creditMs: number = limits.burstMs;
@@ -35,9 +38,11 @@ export class Compressors {
    * @param bytes the length of the body, if it is known
    * @returns undefined if the response should go out uncompressed
    */
-  open(encoding: Encoding, bytes: number | undefined): Compressor | undefined {
+  open(encoding: Encoding, bytes: number | undefined, namespace: string): Compressor | undefined {
     this.#settle();
-    if (this.#open >= limits.openMax) return this.#decline(`${limits.openMax} responses are being compressed already`);
+    if (this.#open.length >= limits.openMax) return this.#decline(`${limits.openMax} responses are being compressed already`);
+    if (this.#open.filter((one) => one === namespace).length >= limits.namespaceOpenMax)
+      return this.#decline(`${limits.namespaceOpenMax} responses of namespace ${namespace} are being compressed already`);
     if (this.#creditMs <= 0) return this.#decline('the CPU is short');
 
     const stream = createStream(encoding, bytes);
@@ -47,14 +52,15 @@ export class Compressors {
       this.#working += Number(is) - Number(isWorking);
       isWorking = is;
     };
-    this.#open++;
+    this.#open.push(namespace);
     // A stream that fails does not call back.
     stream.once('close', () => {
-      this.#open--;
+      this.#open.splice(this.#open.indexOf(namespace), 1);
       setWorking(false);
     });
     return {
       stream,
+      declaredBytes: bytes,
       write(chunk, done) {
         setWorking(true);
         stream.write(chunk, (error) => {

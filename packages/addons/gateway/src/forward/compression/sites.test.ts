@@ -27,8 +27,9 @@ function pod({ url, headers }: IncomingMessage, response: ServerResponse): void 
   response.setHeader('content-type', url === '/page' ? 'text/html' : 'text/javascript');
   response.setHeader('etag', '"v1"');
   if (headers['if-none-match'] === '"v1"') response.writeHead(304).end();
-  else if (url === '/stream') {
+  else if (url?.startsWith('/stream')) {
     stream = response;
+    if (url === '/stream-with-length') response.setHeader('content-length', 5_000);
     response.write('first');
   } else {
     const body = url === '/' ? script : script.subarray(0, 2_000);
@@ -99,6 +100,13 @@ for (const protocol of ['HTTP/1.1', 'HTTP/2'] as const)
         const { body, text } = await call(site, '/stream', { 'accept-encoding': 'gzip' }, protocol).response;
         await once(body, 'readable');
         stream.destroy(new Error('the pod fails'));
+        assert.equal(await text(), 'aborted');
+      });
+
+      test('nor does one that ends without an error before its declared length', async () => {
+        const { body, text } = await call(site, '/stream-with-length', { 'accept-encoding': 'gzip' }, protocol).response;
+        await once(body, 'readable');
+        stream.destroy();
         assert.equal(await text(), 'aborted');
       });
     });
