@@ -200,6 +200,7 @@ export { removedSwitches, switchReplacement } from './conventions/removed-switch
 export { rootCaConfigMapName } from './conventions/root-ca.ts';
 export { currentCertificateAnnotation, reservedNameReason } from './conventions/serving-request.ts';
 export { type SettingsReport, settingsAnnotations, settingsReportOf } from './conventions/settings.ts';
+export { siteCompression } from './conventions/site-compression.ts';
 export {
   encodeTraffic,
   isFailingPeriod,
