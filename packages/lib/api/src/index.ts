@@ -285,7 +285,7 @@ export { needsHealthCheck, needsNodePorts } from './kinds/core/service-traffic.t
 export { mandatoryFlowSchemas, mandatoryPriorityLevels } from './kinds/flowcontrol/mandatory.ts';
 export { definitionOf, definitionOfKind, definitions, kinds } from './kinds/kinds.ts';
 export { allowsNamespace, gatewayControllerName, ingressClassOf } from './kinds/networking/gateway-selection.ts';
-export { ingressUrls } from './kinds/networking/ingress-urls.ts';
+export { ingressPorts, ingressUrls } from './kinds/networking/ingress-urls.ts';
 export { type ResourceNames, type ResourceType, resourceTypes } from './kinds/resource-types.ts';
 export { systemPriorityClasses } from './kinds/scheduling/priority-class.ts';
 export { classAnnotation, storageClassOf } from './kinds/storage/class-name.ts';

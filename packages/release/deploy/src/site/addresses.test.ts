@@ -57,6 +57,13 @@ test('a Service is shown at its node ports, or at its load balancer', () => {
   assert.equal(urls('LoadBalancer', {}, local), undefined);
 });
 
+test("a published port's scheme follows the container's port too", () => {
+  const ports = [443, 9443, 993, 22, 3000].map((targetPort) => ({ port: 1_234, targetPort }));
+  const service = stored('Service', { spec: { type: 'LoadBalancer', ports }, status: servedAt('203.0.113.11') });
+  const schemes = serviceAddresses(service as Persisted<Service>, machines)?.map(({ url }) => url.split(':')[0]);
+  assert.deepEqual(schemes, ['https', 'https', 'tcp', 'tcp', 'http']);
+});
+
 test('a route is shown at the listeners that take its names, by HTTPS if there is one', () => {
   const listeners = [
     { name: 'http', port: 80, protocol: 'HTTP' },

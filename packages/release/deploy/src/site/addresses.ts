@@ -1,4 +1,4 @@
-import { type Ingress, ingressUrls, type KubernetesObject, type Service, type ServicePort } from '@flotilla/api';
+import { type Ingress, ingressPorts, ingressUrls, type KubernetesObject, type Service, type ServicePort } from '@flotilla/api';
 import { parseAddress, urlHost } from '@flotilla/base';
 import { countAt, fieldAt, listAt, textAt } from '@flotilla/records';
 
@@ -14,11 +14,16 @@ export interface SiteAddress {
   readonly address: string;
   /** The address inside Docker's network, for a command that runs in a container of Compose. */
   readonly innerAddress?: string;
+  /** The port at which the gateway serves the same host over HTTPS. */
+  readonly httpsPort?: number;
 }
 
 const gatewayNodePorts: Readonly<Record<number, number>> = { 80: 30_081, 443: 30_082 };
-/** Mail, SSH, DNS, message queues and databases. */
-const nonHttpPorts: readonly number[] = [22, 25, 53, 587, 1433, 1883, 3306, 5432, 5672, 6379, 9092, 11_211, 27_017];
+/** Mail, SSH, DNS, LDAP, message queues and databases. */
+const nonHttpPorts: readonly number[] = [
+  22, 25, 53, 110, 143, 389, 465, 587, 636, 853, 993, 995, 1433, 1883, 3306, 5432, 5671, 5672, 6379, 8883, 9092, 11_211, 27_017,
+];
+const httpsPorts: readonly number[] = [443, 8443, 9443];
 
 /** @returns undefined while the Ingress has no address */
 export function ingressAddresses(ingress: Ingress, entrance: Entrance): readonly SiteAddress[] | undefined {
@@ -30,6 +35,7 @@ export function ingressAddresses(ingress: Ingress, entrance: Entrance): readonly
   return ingressUrls(ingress).map((url) => ({
     url: url.replace(`//${bracketed(address)}`, `//${bracketed(published)}`),
     address: published,
+    httpsPort: ingressPorts(ingress).https,
     ...(published !== address && { innerAddress: address }),
   }));
 }
@@ -100,11 +106,13 @@ function loadBalancerAddress({ status }: Ingress | Service): string | undefined 
   return ip ?? hostname;
 }
 
-function schemeOf({ protocol = 'TCP', appProtocol, name, port }: ServicePort): string {
+function schemeOf({ protocol = 'TCP', appProtocol, name, port, targetPort }: ServicePort): string {
+  const isAmong = (known: readonly number[]) => known.includes(port) || known.includes(Number(targetPort));
   if (protocol !== 'TCP') return protocol.toLowerCase();
   if ([appProtocol, name].includes('https') || port === 443) return 'https';
   if (appProtocol !== undefined) return /http|h2c|ws/.test(appProtocol) ? 'http' : 'tcp';
-  return nonHttpPorts.includes(port) ? 'tcp' : 'http';
+  if (isAmong(httpsPorts)) return 'https';
+  return isAmong(nonHttpPorts) ? 'tcp' : 'http';
 }
 
 function urlOf(scheme: string, host: string, port: number): string {

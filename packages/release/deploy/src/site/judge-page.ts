@@ -80,7 +80,8 @@ export async function judgePage(
     if (inARow > 0 || clock.monotonicMs() - startMs < patienceMs(answer)) continue;
 
     if (answer.loopsAt !== undefined) {
-      const advice = 'A program behind a proxy does that if it insists on HTTPS, and does not trust the header X-Forwarded-Proto';
+      const advice =
+        'A program behind a proxy does that if it insists on HTTPS, and does not trust the header X-Forwarded-Proto. If the program is itself a proxy, such as Caddy, publish the service behind it instead';
       const text = `${answer.loopsAt} redirects to itself, even with its cookies. ${advice}`;
       if (answered === undefined) return { warning: text };
       throw new NotReadyError(text, { subject: entry, findings: [] });

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
+import { createServer as createSecureServer } from 'node:https';
 import { type AddressInfo, createServer as createTcpServer } from 'node:net';
 import { type TestContext, test } from 'node:test';
+import { TestAuthority } from '@flotilla/process/testing';
 import type { Session } from '@flotilla/records';
 import { target } from '../testing/objects.ts';
 import { awaitFirstAnswer, judgePage } from './judge-page.ts';
@@ -48,6 +50,22 @@ test('a page works if its cookies end its redirects by the fifth try', async (t)
     response.writeHead(step < 4 ? 307 : 200, { location: '/', 'set-cookie': ['id=x; Path=/', `step=${step + 1}`] }).end();
   });
   assert.deepEqual(await judgePage(session, entry, page, []), {});
+});
+
+test('a redirect to HTTPS is followed at the port of the gateway, so a proxy that insists on it fails the release', async (t) => {
+  const toHttps: RequestListener = (_, response) => response.writeHead(308, { location: 'https://site.test/' }).end();
+  const { session, page } = await siteOf(t, toHttps);
+  let isContent = true;
+  const secure = createSecureServer(new TestAuthority().pair, (request, response) =>
+    isContent ? response.end() : toHttps(request, response),
+  );
+  await once(secure.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => secure.close());
+
+  const judge = () => judgePage(session, entry, { ...page, httpsPort: (secure.address() as AddressInfo).port }, []);
+  assert.deepEqual(await judge(), {});
+  isContent = false;
+  await assert.rejects(judge(), /https:\/\/site.test:\d+\/ redirects to itself.*publish the service behind it/);
 });
 
 test('a redirect to another origin is not followed', async (t) => {

@@ -25,15 +25,15 @@ export interface Answer {
 type Reply = Answer & { readonly headers?: IncomingHttpHeaders };
 
 /** Requests a URL as a visitor would, but at the address that the cluster gives, so that DNS and a CDN do not matter. */
-export async function visit({ url, address, innerAddress }: SiteAddress, signal: AbortSignal): Promise<Answer> {
-  const answer = await follow(new URL(url), address, signal);
+export async function visit({ url, address, innerAddress, httpsPort }: SiteAddress, signal: AbortSignal): Promise<Answer> {
+  const answer = await follow(new URL(url), address, httpsPort, signal);
   return answer.status === undefined && !answer.hangs && innerAddress !== undefined
-    ? follow(new URL(url), innerAddress, signal)
+    ? follow(new URL(url), innerAddress, httpsPort, signal)
     : answer;
 }
 
-/** The first answer. Redirects are followed only to find a loop, and never to another origin. */
-async function follow(start: URL, address: string, signal: AbortSignal): Promise<Answer> {
+/** The first answer. Redirects are followed only to find a loop, and to no other origin than the same host's HTTPS. */
+async function follow(start: URL, address: string, httpsPort: number | undefined, signal: AbortSignal): Promise<Answer> {
   const cookies = new Map<string, string>();
   const visited = [start.href];
   const first = await visitAt(start, address, '', signal);
@@ -41,7 +41,11 @@ async function follow(start: URL, address: string, signal: AbortSignal): Promise
 
   for (let { status, headers = {} } = first; visited.length < redirectsMax;) {
     const url = headers.location === undefined ? null : URL.parse(headers.location, visited.at(-1));
-    if (!redirectStatuses.includes(status) || url?.origin !== start.origin) break;
+    if (!redirectStatuses.includes(status) || url === null) break;
+    const secureOrigin = httpsPort === undefined ? undefined : new URL(`https://${start.hostname}:${httpsPort}`).origin;
+    // A program does not know the port of a local cluster.
+    if (secureOrigin !== undefined && url.origin === `https://${start.hostname}`) url.port = String(httpsPort);
+    if (![start.origin, secureOrigin].includes(url.origin)) break;
     Object.assign(url, { hash: '', username: '', password: '' });
     if (visited.filter((href) => href === url.href).length >= triesMax) return { ...answer, loopsAt: url.href };
 
