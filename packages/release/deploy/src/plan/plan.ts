@@ -27,6 +27,7 @@ import { plainStep, planConfiguration, planJob, planOther, planSnapshot, withRep
 import { prerequisiteProblems } from './prerequisites.ts';
 import { checkRivals, type Surroundings } from './rivals.ts';
 import { checkRouting } from './routing.ts';
+import { losesProtection, lostProtections } from './site-protection.ts';
 import type { Plan, Step, Wanted } from './step.ts';
 
 interface Steps {
@@ -69,6 +70,8 @@ export async function planRelease(session: Session, targets: readonly Wanted[], 
     if (fields.length > 0) warnings.push(`${nameIn(session.home, step)} keeps what is not in the files: ${fields.join(', ')}`);
   }
 
+  for (const step of steps.filter(losesProtection))
+    warnings.push(`${nameIn(session.home, step)} loses the protection of ${lostProtections(step).join(', ')}`);
   warnings.push(...(await restartingNodeWarnings(session, steps)));
 
   const custom = steps.filter((step) => isCustom(step) && step.action !== 'keep').map((step) => nameIn(session.home, step));

@@ -19,6 +19,7 @@ import {
 import { type Protected, sortLeftovers } from '../plan/leftovers.ts';
 import { inReleaseOrder } from '../plan/order.ts';
 import { newChecks, planSteps } from '../plan/plan.ts';
+import { losesProtection } from '../plan/site-protection.ts';
 import { changesObject, type Step, type Wanted } from '../plan/step.ts';
 import { awaitSite } from '../site/site.ts';
 import { withEarlierAccess } from './earlier-access.ts';
@@ -102,9 +103,11 @@ export async function putBack(session: Session, undoing: Undoing): Promise<Undon
 
   // A workload that the release has not changed may be broken for its own reasons, and is not waited for.
   await attempt(() => runSteps(session, restoring.filter(changesObject), { written, replacesBrokenPods: true }));
-  // A workload that keeps running keeps what it can reach.
+  // A workload that keeps running keeps what it can reach, and the protection of its site.
   const [narrowed, open] =
-    held.length === 0 ? [restoring, []] : [[], restoring.filter((step) => withEarlierAccess(step, restoring))];
+    held.length === 0
+      ? [restoring, []]
+      : [[], restoring.filter((step) => losesProtection(step) || withEarlierAccess(step, restoring))];
   remaining.push(...returning.filter((entry) => findSame(open, entry) !== undefined));
   if (problems.length === 0) await attempt(() => finishSteps(session, narrowed, leftovers.removable, { written, removed }));
   const unchanged = steps.filter((step) => step.live !== undefined && findSame(before, step) === undefined);

@@ -4,7 +4,9 @@ import { findSame, isJob, isWorkload, kindOf, type Live, nameIn, outlasting, typ
 import { withEarlierStrategy } from '../plan/earlier-strategy.ts';
 import { namesHosts } from '../plan/foreign-hosts.ts';
 import { statedPrerequisites } from '../plan/prerequisites.ts';
+import { gainsProtection, losesProtection } from '../plan/site-protection.ts';
 import type { Step } from '../plan/step.ts';
+import { surroundingsOf, workloadsBehind } from '../site/entries.ts';
 import { type Awaited, waitUntilReady } from '../wait/wait.ts';
 import { deleteBlockingPods } from './blocking-pods.ts';
 import { awaitDrainingPods, withEarlierAccess } from './earlier-access.ts';
@@ -23,7 +25,7 @@ export interface Progress {
 }
 
 /**
- * Carries out the steps in order, and waits for all workloads. It withdraws no access; `finishSteps` does.
+ * Carries out the steps in order, and waits for all workloads. It withdraws no access and no protection; `finishSteps` does.
  * @throws NotReadyError, StatusError or ConfigError
  */
 export async function runSteps(
@@ -56,6 +58,21 @@ export async function runSteps(
     await waitUntilReady(session, [{ ...step, stored, hasNewPods: true }], true);
   };
 
+  const protectSitesOf = async (workload: Step) => {
+    const gaining = steps.filter(gainsProtection);
+    if (gaining.length === 0) return;
+
+    const { services } = await outlasting(session, () => surroundingsOf(session, steps));
+    const ingresses = gaining.filter((step) =>
+      workloadsBehind({ ...step, object: step.live ?? step.object }, [...steps, ...services]).includes(workload),
+    );
+    for (const step of ingresses.filter((one) => !written.has(one))) {
+      await apply(step);
+      session.print(`${nameIn(session.home, step)} updated`);
+    }
+    if (ingresses.length > 0) await sleep(clock, gatewayReportMs, session.signal);
+  };
+
   let workloads: Awaited[] = [];
   const awaitEarlier = async (awaited: readonly Awaited[]) => {
     await waitUntilReady(session, awaited, written.size > 0);
@@ -63,7 +80,8 @@ export async function runSteps(
     workloads = workloads.map((workload) => (findSame(ready, workload) ? { ...workload, hasNewPods: false } : workload));
   };
 
-  for (const step of steps) {
+  for (const step of steps.filter((one) => !losesProtection(one))) {
+    if (written.has(step)) continue;
     const runs = isJob(step) && ['create', 'replace', 'await'].includes(step.action);
     const stated = awaitedBy(step, workloads);
     if (runs || step.action !== 'keep') await awaitEarlier(stated ?? (runs ? workloads : []));
@@ -72,8 +90,9 @@ export async function runSteps(
       continue;
     }
 
-    const stored = step.action === 'keep' ? step.live : await apply(step);
     const hasNewPods = isWorkload(step) && (step.action === 'create' || step.changesTemplate);
+    if (hasNewPods) await protectSitesOf(step);
+    const stored = step.action === 'keep' ? step.live : await apply(step);
     if (isWorkload(step) && stored !== undefined) {
       const workload = { ...step, stored, hasNewPods };
       workloads.push(workload);
@@ -97,7 +116,7 @@ function awaitedBy(step: Step, earlier: readonly Awaited[]): readonly Awaited[] 
   });
 }
 
-/** Removes the leftovers and withdraws names and access, each only when the pods that may use it have stopped. */
+/** Removes the leftovers and withdraws names, access and protections, each only when the pods that may need it have stopped. */
 export async function finishSteps(
   session: Session,
   steps: readonly Step[],
@@ -106,7 +125,15 @@ export async function finishSteps(
 ): Promise<void> {
   const narrowing = steps.filter((step) => withEarlierAccess(step, steps) !== undefined);
   const givesAccess = (object: Live) => ['Service', 'NetworkPolicy.networking.k8s.io'].includes(kindOf(object));
-  if (narrowing.length > 0 || leftovers.some(givesAccess)) await awaitDrainingPods(session, steps);
+  const opening = steps.filter(losesProtection);
+  if (narrowing.length + opening.length > 0 || leftovers.some(givesAccess)) await awaitDrainingPods(session, steps);
+
+  for (const step of opening) {
+    written.set(step, await write(session, step));
+    session.print(`${nameIn(session.home, step)} updated`);
+  }
+  // A gateway closes a site whose Secret or login service it still needs.
+  if (opening.length > 0) await sleep(session.client.clock, gatewayReportMs, session.signal);
 
   await removeObjects(session, leftovers, removed);
   for (const step of [...narrowing, ...steps.filter(withEarlierStrategy)]) written.set(step, await write(session, step));
