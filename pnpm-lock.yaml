@@ -1461,6 +1461,9 @@ importers:
       '@flotilla/deploy':
         specifier: workspace:*
         version: link:../deploy
+      '@flotilla/gateway':
+        specifier: workspace:*
+        version: link:../../addons/gateway
       '@flotilla/images':
         specifier: workspace:*
         version: link:../../node/images
@@ -1479,6 +1482,9 @@ importers:
       '@flotilla/yaml':
         specifier: workspace:*
         version: link:../../lib/yaml
+      bcryptjs:
+        specifier: 3.0.3
+        version: 3.0.3
     devDependencies:
       '@flotilla/testing':
         specifier: workspace:*

@@ -10,7 +10,7 @@ interface User {
   verified?: Buffer;
 }
 
-const supportedHash = /^(?:\$(?:apr1|1)\$.{1,40}$|\$2[aby]\$(?:0[4-9]|1[0-2])\$[./A-Za-z0-9]{53}$|\{SHA\}|\{PLAIN\})/;
+export const supportedHash = /^(?:\$(?:apr1|1)\$.{1,40}$|\$2[aby]\$(?:0[4-9]|1[0-2])\$[./A-Za-z0-9]{53}$|\{SHA\}|\{PLAIN\})/;
 
 /** Verifies basic authentication against the htpasswd entries in Secrets. */
 export class Passwords {

@@ -14,7 +14,7 @@ import {
   writtenVersionsOf,
 } from '@flotilla/api';
 import { ConfigError, inBatches } from '@flotilla/base';
-import type { ApiClient } from '@flotilla/client';
+import { type ApiClient, portsHeldOnNodes } from '@flotilla/client';
 import { belongsTo, ignoreForbidden } from '@flotilla/records';
 import { architectureOf, clusterImages, unlessHidden } from '@flotilla/release-images';
 import type { Facts as ComposeFacts, Memory as ComposeMemory } from '../translate/facts.ts';
@@ -22,7 +22,7 @@ import { memoryKey, memoryName } from '../translate/translate.ts';
 import { isUnfinishedCopy, sentAtAnnotation } from './copy-data.ts';
 
 export interface ClusterFacts
-  extends Pick<ComposeFacts, 'memory' | 'live' | 'claims' | 'issuesCertificates' | 'architecture' | 'oldNodes'> {
+  extends Pick<ComposeFacts, 'memory' | 'live' | 'claims' | 'issuesCertificates' | 'gatewayPorts' | 'architecture' | 'oldNodes'> {
   /** The kinds that the user may not list, and that `live` therefore lacks. */
   readonly hidden: readonly string[];
   /** False only if the nodes could be listed, and none has what a Compose service needs. */
@@ -37,16 +37,17 @@ export async function readClusterFacts(
   signal: AbortSignal,
 ): Promise<ClusterFacts> {
   const configMaps = client.resource(resourceTypes.configMaps);
-  const comparedTypes = [resourceTypes.cronJobs, resourceTypes.services, resourceTypes.networkPolicies, resourceTypes.secrets];
+  const { cronJobs, services, networkPolicies, ingresses, secrets } = resourceTypes;
+  const comparedTypes = [cronJobs, services, networkPolicies, ingresses, secrets];
   const listCompared = (type: ResourceNames) => {
     // Not the records of releases, which are large.
-    const narrowed = type.kind === 'Secret' && { fieldSelector: 'type=Opaque' };
-    return client
-      .resource(type)
-      .list({ namespace, signal, ...narrowed })
-      .catch(ignoreForbidden);
+    const parts = type.kind === 'Secret' ? [{ fieldSelector: 'type=Opaque' }, { fieldSelector: 'type=kubernetes.io/tls' }] : [{}];
+    return Promise.all(parts.map((part) => client.resource(type).list({ namespace, signal, ...part }))).then(
+      (lists) => ({ items: lists.flatMap(({ items }) => items) }),
+      ignoreForbidden,
+    );
   };
-  const [stored, claims, deployments, jobs, compared, nodes, issuesCertificates] = await Promise.all([
+  const [stored, claims, deployments, jobs, compared, nodes, issuesCertificates, gatewayPorts] = await Promise.all([
     configMaps.get(memoryName(application), { namespace, signal }).catch(ignoreNotFound),
     client.resource(resourceTypes.persistentVolumeClaims).list({ namespace, signal }),
     client.resource(resourceTypes.deployments).list({ namespace, signal }),
@@ -58,6 +59,10 @@ export async function readClusterFacts(
       // Who may not see the setting asks for a certificate: without an issuer, the site is still served over HTTP.
       (error: unknown) => hasReason(error, 'Forbidden') || (ignoreNotFound(error) ?? false),
     ),
+    client
+      .resource(services)
+      .get('gateway', { namespace: 'kube-system', signal })
+      .then(portsHeldOnNodes, (error: unknown) => (hasReason(error, 'NotFound') ? [] : ignoreForbidden(error))),
   ]).catch((error: unknown) => {
     if (!hasReason(error, 'Forbidden')) throw error;
     throw new ConfigError(`you may not release into the namespace ${namespace}; name yours with -n`, { cause: error });
@@ -91,6 +96,7 @@ export async function readClusterFacts(
     hidden: comparedTypes.filter((_, index) => compared[index] === undefined).map(({ plural }) => plural),
     claims: Object.fromEntries(described),
     issuesCertificates,
+    gatewayPorts,
     architecture: chooseArchitecture(able ?? [], memory.architecture),
     mayRunServices: able?.length !== 0,
     oldNodes: {

@@ -46,6 +46,7 @@ export function referencesOf({ project, directory }: Located, written: unknown):
           .map((one) => ({ ...one, target })),
       ),
       ...Object.entries(keys).flatMap(([key, value]) => referencesIn(value, key)),
+      ...referencesIn(fieldAt(keys, 'x-flotilla', 'passwords'), 'passwords'),
       ...granted,
     ];
     return [name, references] as const;

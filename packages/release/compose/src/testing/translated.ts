@@ -100,6 +100,7 @@ export function translated(services: Readonly<Record<string, object>>, setting: 
       ]),
     ),
     issuesCertificates: true,
+    gatewayPorts: [],
     ...facts,
   });
   const names = translation.objects.map(({ kind, metadata }) => `${kind}/${metadata.name}`);

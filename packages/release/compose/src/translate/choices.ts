@@ -19,7 +19,7 @@ export interface Choices {
   readonly sent: readonly string[];
   /** The variables that may be unset. */
   readonly unset: readonly string[];
-  /** The services that may be sites without the protection that their labels ask of a proxy. */
+  /** The services that may be sites without an earlier protection, and as `SERVICE:PORT` the published ports that may bypass one. */
   readonly unprotected: readonly string[];
   /** The names that several other projects may have. */
   readonly ambiguous: readonly string[];
@@ -112,6 +112,7 @@ export function withRemembered(flags: Choices, memory: Partial<Choices>, isCopy:
 
 /**
  * Reads an `x-flotilla` key, which Compose does not check.
+ * @param others the fields that are read elsewhere
  * @returns each field as a list of texts
  */
 export function readExtension<Field extends string>(
@@ -119,14 +120,15 @@ export function readExtension<Field extends string>(
   fields: readonly Field[],
   owner: KeyPath,
   report: Report,
+  others: readonly string[] = [],
 ): Partial<Record<Field, readonly string[]>> {
   const path = [...owner, 'x-flotilla'];
-  const known = fields.length === 0 ? 'it belongs into a service or a volume' : `it takes ${fields.join(', ')}`;
+  const known = fields.length === 0 ? 'it belongs into a service or a volume' : `it takes ${[...fields, ...others].join(', ')}`;
   if (value === undefined) return {};
   if (!isRecord(value)) return report.refuse(path, `must be a mapping; ${known}`) ?? {};
 
   const result: Partial<Record<Field, readonly string[]>> = {};
-  for (const [key, content] of Object.entries(value)) {
+  for (const [key, content] of Object.entries(value).filter(([name]) => !others.includes(name))) {
     const field = fields.find((each) => each === key);
     const items = [content ?? []].flat();
     if (field === undefined) report.refuse([...path, key], `is no key of x-flotilla; ${known}`);

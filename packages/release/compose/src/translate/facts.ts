@@ -102,7 +102,7 @@ export interface Facts {
   readonly namespace: string;
   readonly flags: Choices;
   readonly memory: Memory;
-  /** The namespace's Deployments, Jobs, CronJobs, Services, NetworkPolicies and opaque Secrets. */
+  /** The namespace's Deployments, Jobs, CronJobs, Services, NetworkPolicies, Ingresses, and opaque and TLS Secrets. */
   readonly live: readonly KubernetesObject[];
   /** Whether services that have left the files keep running. */
   readonly keepsLeftovers: boolean;
@@ -135,4 +135,6 @@ export interface Facts {
   /** The nodes of 0.10, which cannot provide mounted files. There are none for a user who may not list nodes. */
   readonly oldNodes?: { readonly names: readonly string[]; readonly areAll: boolean };
   readonly issuesCertificates: boolean;
+  /** The ports of the nodes that the gateway has, such as `443/TCP`. Undefined for a user who may not read that. */
+  readonly gatewayPorts: readonly string[] | undefined;
 }

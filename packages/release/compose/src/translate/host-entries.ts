@@ -45,3 +45,11 @@ export function hasData({ entries, obstacle }: HostPath): boolean {
 export function isData({ path, type }: HostEntry): boolean {
   return type !== 'directory' && !/(^|\/)\.(git)?(keep|ignore)$/.test(path);
 }
+
+const smallFileBytesMax = 256 * 1_024;
+
+/** The text of each file that may be a configuration or a key, read only when it is asked for. */
+export function* smallFilesOf({ entries, obstacle, read }: HostPath): Generator<string> {
+  for (const entry of obstacle === undefined ? entries : [])
+    if (entry.type === 'file' && entry.size <= smallFileBytesMax) yield Buffer.concat([...read(entry)]).toString();
+}

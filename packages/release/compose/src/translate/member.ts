@@ -8,6 +8,22 @@ import { type Schedule, scheduleOf } from './schedule.ts';
 
 const backupKeys = ['pre_backup', 'post_backup', 'backup_pause', 'backup_timeout'] as const;
 const extensionKeys = ['site', 'publish', 'job', 'schedule', 'timezone', ...backupKeys] as const;
+/** The keys of `x-flotilla` that are options of the service's sites. */
+export const siteKeys = [
+  'passwords',
+  'password_file',
+  'allow',
+  'login',
+  'login_page',
+  'login_headers',
+  'certificate',
+  'certificate_key',
+  'timeout',
+  'redirect_www',
+  'compression',
+  'annotations',
+] as const;
+export type SiteKey = (typeof siteKeys)[number];
 
 /** What all parts of one translation share. */
 export interface Context {
@@ -56,7 +72,10 @@ export function membersOf(context: Context): readonly Member[] {
 
 function memberOf({ project, facts, choices, report }: Context, name: string, service: Service): Member {
   const path = ['services', name];
-  const extension = readExtension(service['x-flotilla'], extensionKeys, path, report);
+  const extension = readExtension(service['x-flotilla'], extensionKeys, path, report, siteKeys);
+  // It would be skipped as another tool's key, and its site would lack its protection.
+  for (const key of Object.keys(service).filter((one) => /^x-flot+il+a$/i.test(one) && one !== 'x-flotilla'))
+    report.refuse([...path, key], 'is misspelled; write x-flotilla');
   const sites = ownValue(choices.sites, name) ?? extension.site ?? [];
   const published = ownValue(choices.published, name) ?? extension.publish ?? [];
 

@@ -5,7 +5,7 @@ import { manifest } from './manifest.ts';
 import type { Context, Member } from './member.ts';
 import { networkNameOf } from './model.ts';
 import { toHostName } from './names.ts';
-import { type ContainerPort, portsInFile, portsOfImage, type Site } from './ports.ts';
+import { type ContainerPort, portsInFile, portsOfImage } from './ports.ts';
 
 /** The Service leads to all ports, so its list is only for the reader. */
 const listedPortsMax = 20;
@@ -102,16 +102,19 @@ export function namedPort({ port, protocol }: ContainerPort): ContainerPort & { 
   return { name: `${protocol.toLowerCase()}-${port}`, port, protocol };
 }
 
-/** @param earlierNames further names that it keeps */
+/**
+ * @param gatewayPorts those to which the gateway connects
+ * @param earlierNames further names that it keeps
+ */
 export function serviceOf(
   context: Context,
   member: Member,
   members: readonly Member[],
-  sites: readonly Site[],
+  gatewayPorts: readonly number[],
   earlierNames: readonly string[],
 ): KubernetesObject {
   const declared = [...portsInFile(member), ...portsOfImage(member)].slice(0, listedPortsMax);
-  const all = [...sites.map(({ port }): ContainerPort => ({ port, protocol: 'TCP' })), ...declared].map(namedPort);
+  const all = [...gatewayPorts.map((port): ContainerPort => ({ port, protocol: 'TCP' })), ...declared].map(namedPort);
   const ports = [...new Map(all.map((port) => [port.name, port])).values()];
 
   const names = new Set([...namesOf(member, members), ...containerNamesOf(context, member, members), ...earlierNames]);
@@ -129,15 +132,19 @@ export function policyOf(
   context: Context,
   member: Member,
   members: readonly Member[],
-  open: { readonly sites: readonly Site[]; readonly published: readonly ContainerPort[]; readonly keptPeers: readonly string[] },
+  open: {
+    readonly gatewayPorts: readonly number[];
+    readonly published: readonly ContainerPort[];
+    readonly keptPeers: readonly string[];
+  },
 ): KubernetesObject {
   const { project, facts } = context;
   const values = [...peersOf(member, members).map(({ label }) => label), ...open.keptPeers];
   const peers = peerSelector(values);
-  const sitePorts = [...new Set(open.sites.map(({ port }) => port))].map((port) => ({ port, protocol: 'TCP' }));
+  const gatewayPorts = open.gatewayPorts.map((port) => ({ port, protocol: 'TCP' }));
   const ingress = [
     ...(values.length > 0 ? [{ from: peers }] : []),
-    ...(sitePorts.length > 0 ? [{ from: [gateway], ports: sitePorts }] : []),
+    ...(gatewayPorts.length > 0 ? [{ from: [gateway], ports: gatewayPorts }] : []),
     ...(open.published.length > 0 ? [{ ports: open.published }] : []),
   ];
 

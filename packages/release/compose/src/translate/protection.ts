@@ -1,7 +1,12 @@
-/** Keeps a service that its proxy protects from becoming an open site unasked. The gateway reads no labels. */
+/** Keeps a service that is protected, by its own proxy or by the gateway, from being opened to everyone unasked. */
 
+import { lastAppliedOf } from '@flotilla/deploy';
+import { checkAnnotations } from '@flotilla/gateway/site-checks';
+import { belongsTo, listAt, recordAt, textAt } from '@flotilla/records';
 import type { Context, Member } from './member.ts';
 import type { Service } from './model.ts';
+import type { OwnProxy } from './own-proxy.ts';
+import type { Exposure } from './publish.ts';
 
 /** The types of Traefik's middlewares that can turn a visitor away. A plugin can do anything. */
 const protectingTypes = ['basicauth', 'digestauth', 'forwardauth', 'ipallowlist', 'ipwhitelist', 'plugin'];
@@ -13,23 +18,81 @@ const caddyMatcher = /^caddy(_\d+)?\.[^=]*=.*\b(remote|client)_ip\b/s;
 const harmlessName =
   /^(?!.*(auth|allow|white|login|sso|priv|local|lan|vpn|admin)).*(redirect|compress|gzip|header|hsts|rate.?limit)/;
 
-/** @returns the services that are sites without their protection, with the owner's consent */
-export function checkProtection({ project, facts, choices, report }: Context, members: readonly Member[]): readonly string[] {
-  for (const name of facts.flags.unprotected.filter((one) => !Object.hasOwn(project.services, one)))
+/** @returns the consents that later releases keep */
+export function checkProtection(context: Context, all: readonly Exposure[], proxies: readonly OwnProxy[]): readonly string[] {
+  const { project, facts, report } = context;
+  for (const name of facts.flags.unprotected.filter((one) => !Object.hasOwn(project.services, one.replace(/:\d+$/, ''))))
     report.refuse([], `--allow-unprotected: the project has no service ${name}`);
 
-  const all = Object.values(project.services).flatMap(labelsOf);
-  return members.flatMap(({ name, path, service, sites }) => {
-    const [label] = labelsOf(service).find(([key, value]) => protects(key, value, all)) ?? [];
-    if (label === undefined || sites.length === 0) return [];
-
-    if (choices.unprotected.includes(name)) report.note(`Open to everyone: the site of ${name}, although its labels protect it`);
-    else {
-      const text = `${label} may protect ${name} with a password, a login or an allowlist, but its site would be open to everyone, because the gateway reads no labels; protect it in the service, and pass --allow-unprotected ${name}`;
-      report.add({ kind: 'consent', path: [...path, 'labels'], item: label, text });
-    }
-    return name;
+  return all.flatMap((exposure) => {
+    const { sites, options } = exposure;
+    if (options.protections.length > 0) return checkBypass(context, exposure);
+    if (sites.length === 0) return [];
+    checkEarlierProtection(context, exposure);
+    return checkProxyProtection(context, exposure.member, proxies);
   });
+}
+
+/** A published port does not pass through the gateway. */
+function checkBypass({ choices, report }: Context, { member, sites, options, published }: Exposure): readonly string[] {
+  const { name, path } = member;
+  const ports = new Set(published.filter(({ protocol }) => protocol === 'TCP').map(({ port }) => port));
+  const protections = options.protections.join(' and ');
+  const others = ports.size > 0 ? `. Not protected: its published port ${[...ports].join(', ')}` : '';
+  if (sites.length > 0) report.note(`Protected: the site of ${name}, by ${protections}${others}`);
+
+  const bypasses = [...ports].filter((port) => sites.length === 0 || sites.some((site) => site.port === port));
+  for (const port of bypasses.filter((one) => !choices.unprotected.includes(`${name}:${one}`))) {
+    const text = `asks for ${protections}, but its published port ${port} would be open to everyone; withdraw that with --publish ${name}:, or pass --allow-unprotected ${name}:${port}`;
+    report.add({ kind: 'consent', path: [...path, 'x-flotilla'], text });
+  }
+  return bypasses.map((port) => `${name}:${port}`);
+}
+
+/** The cluster remembers `--site`, so a forgotten file would open the site. A consent covers one release. */
+function checkEarlierProtection({ facts, report }: Context, { member: { name, label, path }, sites }: Exposure): void {
+  if (facts.flags.unprotected.includes(name)) return;
+
+  const application = { name: facts.application, namespace: facts.namespace };
+  const isSame = (rule: unknown, entry: unknown) =>
+    sites.some((site) => site.host === textAt(rule, 'host') && site.path === textAt(entry, 'path'));
+  for (const ingress of facts.live.filter((one) => one.kind === 'Ingress' && belongsTo(one, application))) {
+    const rules = listAt(ingress, 'spec', 'rules');
+    const hasSite = rules.some((rule) => listAt(rule, 'http', 'paths').some((entry) => isSame(rule, entry)));
+    if (ingress.metadata.name !== label && !hasSite) continue;
+
+    // A release keeps the annotations that kubectl has added to its own Ingress.
+    const { annotations = {} } = ingress.metadata;
+    const released = recordAt(lastAppliedOf(ingress) ?? ingress, 'metadata', 'annotations');
+    const added = Object.entries(annotations).filter(([key]) => !Object.hasOwn(released, key));
+    if (ingress.metadata.name === label && checkAnnotations(Object.fromEntries(added), facts.namespace).protections.length > 0)
+      continue;
+
+    const { protections } = checkAnnotations(annotations, facts.namespace);
+    if (protections.length === 0) continue;
+    const text = `its site has ${protections.join(' and ')}, and would now be open to everyone; pass the file with those keys of x-flotilla, or --allow-unprotected ${name}`;
+    report.add({ kind: 'consent', path, text });
+  }
+}
+
+function checkProxyProtection(
+  { project, choices, report }: Context,
+  member: Member,
+  proxies: readonly OwnProxy[],
+): readonly string[] {
+  const { name, path, service } = member;
+  const all = Object.values(project.services).flatMap(labelsOf);
+  const [label] = labelsOf(service).find(([key, value]) => protects(key, value, all)) ?? [];
+  const proxy = proxies.find(({ protection, upstreams }) => protection && upstreams.some((one) => one.member === member));
+  const source = label ?? (proxy && `${proxy.protection} in the configuration of ${proxy.member.name}`);
+  if (source === undefined) return [];
+
+  if (choices.unprotected.includes(name)) report.note(`Open to everyone: the site of ${name}, although ${source} may protect it`);
+  else {
+    const text = `${source} may protect ${name} with a password, a login or an allowlist, but its site would be open to everyone, because the gateway does not read that; set passwords, login or allow in its x-flotilla, or pass --allow-unprotected ${name}`;
+    report.add({ kind: 'consent', path: label === undefined ? path : [...path, 'labels'], item: label, text });
+  }
+  return [name];
 }
 
 type Label = readonly [key: string, value: string];

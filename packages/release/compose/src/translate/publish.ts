@@ -3,19 +3,25 @@
 import type { KubernetesObject } from '@flotilla/api';
 import { manifest } from './manifest.ts';
 import type { Context, Member } from './member.ts';
-import { uniqueLabel } from './names.ts';
 import { namedPort, selectorOf } from './network.ts';
 import { type ContainerPort, protocolOf, type Site } from './ports.ts';
+import type { SiteOptions } from './site-options.ts';
 
 export interface PublishedPort extends ContainerPort {
   /** The port on the nodes. */
   readonly outside: number;
 }
 
-/** A CA cannot reach these names, and HTTP-01 cannot prove a wildcard. */
-const isCertifiable = (host: string): boolean => host.includes('.') && !host.endsWith('.localhost') && !host.startsWith('*');
+/** A service with its ways in. */
+export interface Exposure {
+  readonly member: Member;
+  readonly sites: readonly Site[];
+  readonly options: SiteOptions;
+  readonly published: readonly PublishedPort[];
+}
 
-export function ingressOf({ facts }: Context, { label }: Member, sites: readonly Site[]): readonly KubernetesObject[] {
+/** The Ingress of a service's sites, and the Secrets that it names. */
+export function siteObjectsOf({ member: { label }, sites, options }: Exposure): readonly KubernetesObject[] {
   if (sites.length === 0) return [];
 
   const byHost = Map.groupBy(sites, ({ host }) => host);
@@ -23,10 +29,16 @@ export function ingressOf({ facts }: Context, { label }: Member, sites: readonly
     const backendOf = (number: number) => ({ service: { name: label, port: { number } } });
     return { host, http: { paths: own.map(({ path, port }) => ({ path, pathType: 'Prefix', backend: backendOf(port) })) } };
   });
-  // One certificate for each host, so that a name whose DNS is not ready yet harms no other.
-  const certified = facts.issuesCertificates ? [...byHost.keys()].filter(isCertifiable) : [];
-  const tls = certified.map((host) => ({ hosts: [host], secretName: `${uniqueLabel(host)}-tls` }));
-  return [manifest('networking.k8s.io/v1', 'Ingress', { name: label }, { spec: { ...(tls.length > 0 && { tls }), rules } })];
+  const { annotations, tls, secrets } = options;
+  const spec = { ...(tls.length > 0 && { tls }), rules };
+  return [...secrets, manifest('networking.k8s.io/v1', 'Ingress', { name: label, annotations }, { spec })];
+}
+
+/** The ports of a service to which the gateway connects: those of its sites, and those at which it checks the logins of any site. */
+export function gatewayPortsOf(member: Member, all: readonly Exposure[]): readonly number[] {
+  const sites = all.flatMap((one) => (one.member === member ? one.sites : []));
+  const logins = all.flatMap(({ options: { login } }) => (login?.member === member ? login : []));
+  return [...new Set([...sites, ...logins].map(({ port }) => port))];
 }
 
 /** A port keeps the outer number and the protocols that the file gives it. */

@@ -15,14 +15,16 @@ import type { Project } from './model.ts';
 import { mountsOf } from './mounts.ts';
 import { checkNames, policyOf, serviceOf } from './network.ts';
 import { inStartOrder } from './order.ts';
+import { adviseOnProxies, ownProxies } from './own-proxy.ts';
 import { checkFileNodes, placeMembers } from './placement.ts';
 import { needsNoOverlap, portToAwait, sitesOf } from './ports.ts';
 import { checkProtection } from './protection.ts';
-import { closedPorts, ingressOf, loadBalancerOf, publishedPorts } from './publish.ts';
+import { closedPorts, gatewayPortsOf, loadBalancerOf, publishedPorts, siteObjectsOf } from './publish.ts';
 import { abridged, type Problem, Report } from './report.ts';
 import { runningServices } from './running.ts';
 import type { Sent } from './sent-files.ts';
 import { checkSharedNetworks } from './shared-networks.ts';
+import { siteOptionsOf } from './site-options.ts';
 import { pathSubject, Storage } from './storage.ts';
 import { vanishedVariables } from './vanished-variables.ts';
 import { workloadOf } from './workload.ts';
@@ -65,7 +67,8 @@ export function translate(written: Project, given: Facts): Translation {
   const storage = new Storage(context);
   const parts = members.map((member) => {
     const [sites, published] = [sitesOf(context, member), publishedPorts(context, member)];
-    return { member, sites, published, mounts: mountsOf(context, storage, member, members) };
+    const options = siteOptionsOf(context, member, members, sites);
+    return { member, sites, options, published, mounts: mountsOf(context, storage, member, members) };
   });
   for (const subject of [...Object.keys(facts.flags.mounts), ...facts.flags.sent].filter((one) => !storage.subjects.has(one))) {
     const kind = members.some(({ image }) => image === undefined) && subject.includes(':') ? 'image' : 'refusal';
@@ -77,7 +80,9 @@ export function translate(written: Project, given: Facts): Translation {
   }
 
   checkAttachedData(context, members, storage.uses);
-  const unprotected = checkProtection(context, members);
+  const proxies = ownProxies(context, members);
+  adviseOnProxies(context, proxies, parts);
+  const unprotected = checkProtection(context, parts, proxies);
   const kept = keptServices(context, members);
 
   const placements = placeMembers(
@@ -91,15 +96,17 @@ export function translate(written: Project, given: Facts): Translation {
   // Every name resolves, and every policy holds, before the first pod starts.
   const objects = [
     ...storage.objects,
-    ...parts.map(({ member, ...open }) =>
+    ...parts.map(({ member, published }) =>
       policyOf(context, member, members, {
-        ...open,
-        published: open.published.map(({ port, protocol }) => ({ port, protocol })),
+        gatewayPorts: gatewayPortsOf(member, parts),
+        published: published.map(({ port, protocol }) => ({ port, protocol })),
         keptPeers: kept.filter(({ peers }) => peers.includes(member)).map(({ label }) => label),
       }),
     ),
-    ...parts.flatMap(({ member, sites }) =>
-      member.isJob ? [] : serviceOf(context, member, members, sites, keptAliases(context, member, members, kept)),
+    ...members.flatMap((member) =>
+      member.isJob
+        ? []
+        : serviceOf(context, member, members, gatewayPortsOf(member, parts), keptAliases(context, member, members, kept)),
     ),
     ...parts.flatMap(({ member, mounts, sites }) =>
       workloadOf(context, member, {
@@ -110,10 +117,7 @@ export function translate(written: Project, given: Facts): Translation {
         portToAwait: portToAwait(context, member, sites),
       }),
     ),
-    ...parts.flatMap(({ member, sites, published }) => [
-      ...ingressOf(context, member, sites),
-      ...loadBalancerOf(member, published),
-    ]),
+    ...parts.flatMap((part) => [...siteObjectsOf(part), ...loadBalancerOf(part.member, part.published)]),
     memoryOf(context, storage, { unset, unprotected, ambiguous }),
   ];
   checkVariables(context, unset, vanishedVariables(context, members, objects));

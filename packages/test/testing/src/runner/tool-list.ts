@@ -68,7 +68,7 @@ export const condaTools: Packages = {
   stern: 'stern',
 };
 
-/** What `scripts/test release` also installs, for the backup and alert drills, the tutorial's hosts, Redis, the arm64 machine and the workflows' check. */
+/** What `scripts/test release` also installs, for the backup and alert drills, the tutorial's hosts, Redis, Caddy, the arm64 machine and the workflows' check. */
 export const releaseTools: { readonly system: Packages; readonly conda: Packages } = {
   system: {
     'dpkg-scanpackages': 'dpkg-dev',
@@ -79,7 +79,7 @@ export const releaseTools: { readonly system: Packages; readonly conda: Packages
     'mkfs.xfs': 'xfsprogs',
     'redis-cli': 'redis-tools',
   },
-  conda: { actionlint: 'actionlint', ntfy: 'ntfy', weed: 'seaweedfs' },
+  conda: { actionlint: 'actionlint', caddy: 'caddy', ntfy: 'ntfy', weed: 'seaweedfs' },
 };
 
 /** The conda-forge packages of which `scripts/test release` installs further versions. Each is on PATH as PROGRAM-VERSION. */
