@@ -451,3 +451,43 @@ describe('a rollback', { concurrency: true }, () => {
     assert.deepEqual([await app.image(), await app.records()], ['app:v1', ['1 good', '2 withdrawn found', '3 good rollback 1']]);
   });
 });
+
+describe("a site's protection", { concurrency: true }, () => {
+  const site = (annotations = {}) => {
+    const paths = [{ path: '/', pathType: 'Prefix', backend: { service: { name: 'web', port: { number: 80 } } } }];
+    // A wildcard has no page to visit.
+    const spec = { rules: [{ host: '*.shop.test', http: { paths } }] };
+    return manifest('networking.k8s.io/v1', 'Ingress', 'web', { metadata: { name: 'web', annotations }, spec });
+  };
+  const guarded = site({ 'nginx.ingress.kubernetes.io/allowlist-source-range': '192.0.2.1' });
+  const released = async (ingress: ReturnType<typeof site>) => {
+    const app = await newNamespace();
+    await app.request('POST', 'ingresses', ingress);
+    await app.request('PATCH', 'ingresses/web/status', { status: { loadBalancer: { ingress: [{ ip: '127.0.0.1' }] } } });
+    await ok(app.deploy([service('web'), web(), ingress], shop));
+    return {
+      app,
+      isGuarded: async () =>
+        'nginx.ingress.kubernetes.io/allowlist-source-range' in
+        ((await app.request('GET', 'ingresses/web')).metadata.annotations ?? {}),
+    };
+  };
+
+  test('begins before the new pods, and a rollback ends it only after them', async () => {
+    const { app, isGuarded } = await released(site());
+    const files = [service('web'), web({ version: 'v2' }), guarded];
+    await app.deploy(files, { ...shop, ...interruptAt(/^ingress\/web updated/) });
+    assert.deepEqual([await isGuarded(), await app.image()], [true, 'app:v1']);
+
+    await ok(app.deploy(files, shop));
+    assert.match(await app.rollBack(), /^ok.*ingress\/web loses the protection.*deployment\/web is ready\ningress\/web updated/s);
+    assert.equal(await isGuarded(), false);
+  });
+
+  test('outlasts a failed release that would have ended it', async () => {
+    const { app, isGuarded } = await released(guarded);
+    const output = await app.deploy([site(), service('web'), web(stuck)], shop);
+    assert.match(output, /^failed.*Not applied: +ingress\/web/s);
+    assert.equal(await isGuarded(), true);
+  });
+});

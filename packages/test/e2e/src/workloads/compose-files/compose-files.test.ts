@@ -6,6 +6,8 @@ import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { TestAuthority } from '@flotilla/process/testing';
 import { eventually, fileRequires, isolatedNetwork, privileged, program, systemChanges, until } from '@flotilla/testing';
 import { flotilla, TestCluster } from '../../harness/cluster.ts';
 import { output, run } from '../../harness/command.ts';
@@ -13,8 +15,9 @@ import { DockerEngine } from '../../harness/docker-engine.ts';
 import { busyboxLayer } from '../../harness/public-images.ts';
 import { namespaceHosts } from '../../harness/requirements.ts';
 import { comparedProjects, dockerfiles, plainImage } from './projects.ts';
+import { siteFiles, sitePassword } from './sites.ts';
 
-const programs = program('busybox', 'docker', 'docker-buildx', 'docker-compose', 'dockerd', 'nft', 'runc');
+const programs = program('busybox', 'curl', 'docker', 'docker-buildx', 'docker-compose', 'dockerd', 'nft', 'runc');
 const { after, before, test } = fileRequires(systemChanges, privileged, isolatedNetwork, namespaceHosts, programs);
 
 const root = mkdtempSync(join(tmpdir(), 'flotilla-compose-files-'));
@@ -257,4 +260,61 @@ test('projects share a network once a user of both namespaces has joined them', 
   await reaches('one', 'web', 'db.hub', 'none\n');
   await output(flotilla, ['deploy', '--state-dir', cluster.stateDir, '-n', 'two', '--app', 'two', '--remove']);
   assert.equal(await cluster.kubectl(['get', 'networkpolicies', '-n', 'two', '-o', 'name']), '');
+});
+
+test('each option of a site takes effect, and no release or rollback opens a protected version', async (t) => {
+  const authority = new TestAuthority();
+  const { cert, key } = authority.issue({ commonName: 'mine', hosts: ['shop.example', 'www.shop.example'] });
+  const variables = (password: string) => ({ '.env': `TLS_KEY='${key}'\n${password}` });
+  const directory = writeFiles(join(root, 'sites'), { ...siteFiles, ...variables(''), 'cert.pem': cert });
+  const connect = ['--noproxy', '*', '--connect-to', '::127.0.0.1:', '--cacert', authority.pair.certFile];
+  const visit = (url: string, ...args: readonly string[]) => output('curl', ['-sSi', ...connect, ...args, url], { timeoutMs });
+  const local = (name: string, path = '') => `http://${name}.localhost:30081/${path}`;
+
+  const refused = await deploy(directory, '--site=staff=staff.localhost', '--allow-unset=PASSWORD');
+  assert.match(refused.stderr, /compose.yaml:\d+: services.staff.x-flotilla.passwords.ann: has an empty value/);
+  assert.doesNotMatch(await cluster.kubectl(['get', 'namespaces']), /sites/);
+
+  const printed = await released(writeFiles(directory, variables(`PASSWORD='${sitePassword}'`)), '--site=staff=staff.localhost');
+  t.diagnostic(printed);
+  // Longer than the gateway's own limit.
+  const report = visit(local('plain', 'cgi-bin/slow.sh?62'), '--max-time', '100');
+  report.catch(() => {}); // It is awaited below, unless another assertion fails first.
+
+  assert.match(await visit(local('staff'), '-u', 'ann:wrong'), /^\S+ 401/);
+  for (const user of [`ann:${sitePassword}`, 'bob:sé:same']) assert.match(await visit(local('staff'), '-u', user), /welcome/);
+  assert.match(await visit(local('office')), /^\S+ 403/);
+  assert.match(await visit(local('members')), /^location: https:\/\/sso.example\/start\?rd=/im);
+  assert.match(await visit(local('members', 'cgi-bin/user.sh'), '-b', 'session=ann', '-H', 'Remote-User: root'), /\nann$/);
+
+  const shop = 'https://shop.example:30082';
+  assert.match(await visit('https://www.shop.example:30082/a?b'), /^location: https:\/\/shop.example:30082\/a\?b/im);
+  assert.match(await visit(`${shop}/`), /^location: \/index.html/im);
+  assert.match(await visit(`${shop}/cgi-bin/slow.sh?3`), /^\S+ 504/);
+
+  const visible = await cluster.kubectl(['get', 'deployments,configmaps,ingresses,events', '-n', 'sites', '-o', 'json']);
+  const objects = await released(directory, '--dry-run', '-o', 'yaml');
+  assert.doesNotMatch(printed + visible + objects, /word: #1|PRIVATE KEY|\$2b\$|\$apr1\$/);
+  assert.match(await released(directory), /^Nothing to change/);
+  assert.match(await report, /^\S+ 200.*done$/s);
+
+  const seen = new Set<string>();
+  let isChanging = true;
+  const stranger = (async () => {
+    for (; isChanging; await sleep(50)) seen.add((await visit(local('plain', 'cgi-bin/version.sh'))).split('\n').at(-1) ?? '');
+  })();
+  try {
+    await released(directory, '-f', 'guarded.yaml');
+    assert.match(await visit(local('plain', 'cgi-bin/version.sh'), '-u', `ann:${sitePassword}`), /version 2$/);
+    assert.match((await deploy(directory)).stderr, /its site has a password, and would now be open to everyone/);
+    const back = await output(flotilla, ['deploy', '--state-dir', cluster.stateDir, '-n', 'sites', '--rollback']);
+    assert.match(back, /ingress\/plain loses the protection of auth-secret/);
+  } finally {
+    isChanging = false;
+    await stranger;
+  }
+  assert.deepEqual([seen.has('version '), seen.has('version 2')], [true, false]);
+
+  assert.match(await visit(`${shop}/index.html`, '--compressed'), /^content-encoding: /im);
+  assert.doesNotMatch(await visit(local('plain', 'app.js'), '--compressed'), /^content-encoding: |^\S+ 401/im);
 });
