@@ -18,7 +18,7 @@ const lists = {
   '--join <network=namespace>': "share a network with that namespace's projects; nothing after = leaves it",
   '--allow-ambiguous <names>': 'accept that several other projects have these names',
   '--allow-unset <names>': 'accept that these variables are not set, or have lost their values',
-  '--allow-unprotected <services>': "accept that these sites lack the protection of their proxy's labels",
+  '--allow-unprotected <services>': 'accept that these sites, or ports as SERVICE:PORT, are open to everyone',
   '--profile <name>': 'turn on a profile',
   // Not --env-file, which Node.js takes for its own flag wherever it is on the command line.
   '--variables <file>': "read variables from this file instead of .env, like Compose's --env-file",
