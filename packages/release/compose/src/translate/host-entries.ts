@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { ConfigError } from '@flotilla/base';
 import type { HostEntry, HostPath } from './facts.ts';
 
 /** Files of the user's machine, with the owners and modes that they get in the cluster. */
@@ -48,8 +49,16 @@ export function isData({ path, type }: HostEntry): boolean {
 
 const smallFileBytesMax = 256 * 1_024;
 
-/** The text of each file that may be a configuration or a key, read only when it is asked for. */
-export function* smallFilesOf({ entries, obstacle, read }: HostPath): Generator<string> {
-  for (const entry of obstacle === undefined ? entries : [])
-    if (entry.type === 'file' && entry.size <= smallFileBytesMax) yield Buffer.concat([...read(entry)]).toString();
+/** The text of each readable file that may be a configuration or a key. */
+export function smallFilesOf({ entries, obstacle, read }: HostPath): readonly string[] {
+  const files = obstacle === undefined ? entries.filter(({ type, size }) => type === 'file' && size <= smallFileBytesMax) : [];
+  return files.flatMap((file) => {
+    try {
+      return Buffer.concat([...read(file)]).toString();
+    } catch (error) {
+      // A container of the user's Docker may own the file, or be writing to it.
+      if (error instanceof ConfigError) return [];
+      throw error;
+    }
+  });
 }

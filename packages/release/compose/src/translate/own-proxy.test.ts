@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ConfigError } from '@flotilla/base';
 import { type Setting, translated } from '../testing/translated.ts';
+import type { HostPath } from './facts.ts';
+import { madeEntry } from './host-entries.ts';
 
 const ports = [80, 443].map((target) => ({ target, published: String(target) }));
 const mount = (source: string) => ({ type: 'bind', source, target: '/etc/proxy', read_only: true });
@@ -63,4 +66,12 @@ test("a service that its proxy's configuration protects becomes no site unasked"
   assert.match(project(guarded, { flags }).refusals, /basic_auth in the configuration of proxy may protect app/);
   assert.match(notesOf(guarded), /replace its basic_auth with keys of x-flotilla/);
   assert.equal(project(`${caddyfile}\n# basic_auth\nheader_up X-Real-IP {client_ip}`, { flags }).refusals, '');
+});
+
+test('a file that the release does not need may be unreadable', () => {
+  const read = () => {
+    throw new ConfigError('cannot read a mounted file');
+  };
+  const found: HostPath = { kind: 'file', entries: [madeEntry('', 'file', 0o600)], read, hashOf: read };
+  assert.equal(project('', { readHostPath: () => found, flags: { mount: ['./conf=none'] } }).refusals, '');
 });

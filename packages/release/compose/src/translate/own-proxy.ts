@@ -61,7 +61,7 @@ function configurationOf({ project, facts }: Context, { service }: Member): stri
     (path): path is string => path?.startsWith(`${facts.directory}/`) === true,
   );
   const mounted = paths.map(facts.readHostPath).filter(({ entries }) => entries.length <= mountedEntriesMax);
-  const texts = mounted.flatMap((found) => [...smallFilesOf(found)]);
+  const texts = mounted.flatMap(smallFilesOf);
   return [service.command?.join(' '), ...configs.map(({ content }) => content), ...texts].join('\n');
 }
 

@@ -136,7 +136,7 @@ test('a mistaken option is refused, without its password or key', () => {
 });
 
 test('options need a site, unless the owner has withdrawn it', () => {
-  const web = { expose: ['80'], 'x-flotilla': { passwords: { a: md5 } } };
+  const web = { expose: ['80'], 'x-flotilla': { passwords: { a: md5 }, ...certificate } };
   assert.match(translated({ web }).refusals, /passwords: has no effect, because web is no site/);
   const withdrawn = translated({ web }, { flags: { site: ['web='] } });
   assert.deepEqual([withdrawn.refusals, withdrawn.names.filter((name) => /Ingress|passwords/.test(name))], ['', []]);
