@@ -66,6 +66,8 @@ before(async () => {
   writeFileSync(join(folder, 'feeds/Caddyfile'), caddyfile);
   const layer = await busyboxLayer(folder);
   cpSync(realpathSync(findProgram('caddy')!), join(layer, 'bin/caddy'));
+  // It needs no library, but the loader.
+  await output('sh', ['-ec', `cp -L --parents $(ldd /bin/sh | grep -o '/[^ ]*/ld-[^ ]*') .`], { cwd: layer });
 
   machines = await TestMachines.start('vm');
   await machines.connectThisNetwork();
@@ -118,6 +120,6 @@ test("Caddy gets the machine's ports by the plan's flags and command", async (t)
   await machines.output('vm', 'sh', '-c', advised(printed, /Warning: the gateway has port 80 and 443 .* run "(.+)"/));
   const isServed = async () => assert.match(await curl(`-kL http://${site}/`), /^x-proxy: caddy.*\nfeeds\n$/ims);
   await eventually('Caddy serves the site', isServed, 90_000);
-  t.diagnostic(await curl(`-kL http://${site}/`));
+  assert.ok((await curl(`-k https://${site}/`)).includes(`x-visitor: ${ownAddress}`));
   assert.doesNotMatch(await deploy(''), /Own proxy|the gateway has|failed\n$/);
 });
