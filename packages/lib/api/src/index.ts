@@ -40,6 +40,7 @@ export {
   type TlsListener,
   type TlsSecret,
 } from './conventions/acme-selection.ts';
+export { addressOfHost, hostOfAddress } from './conventions/address-hosts.ts';
 export { alertAnnotations, alertNames, unconfirmedHeartbeatAnnotation } from './conventions/alerts.ts';
 export { isExcludedFromBackups, isLocalDirectory } from './conventions/backed-up-volumes.ts';
 export { backupChecksOf } from './conventions/backup-checks.ts';
@@ -110,6 +111,7 @@ export { expectedMembersAnnotation, expectedMembersOf } from './conventions/expe
 export { gatewayIdentity } from './conventions/gateway-identity.ts';
 export { gatewaySettings, rejectedVersionSuffix } from './conventions/gateway-settings.ts';
 export { gatewaySharing, listsNamespace } from './conventions/gateway-sharing.ts';
+export { defaultGatewaySource, gatewaySource } from './conventions/gateway-source.ts';
 export {
   digestNameOf,
   findLoadedImage,
@@ -285,7 +287,7 @@ export { needsHealthCheck, needsNodePorts } from './kinds/core/service-traffic.t
 export { mandatoryFlowSchemas, mandatoryPriorityLevels } from './kinds/flowcontrol/mandatory.ts';
 export { definitionOf, definitionOfKind, definitions, kinds } from './kinds/kinds.ts';
 export { allowsNamespace, gatewayControllerName, ingressClassOf } from './kinds/networking/gateway-selection.ts';
-export { ingressPorts, ingressUrls } from './kinds/networking/ingress-urls.ts';
+export { ingressPorts, ingressUrls, servingAddresses, urlRequirement } from './kinds/networking/ingress-urls.ts';
 export { type ResourceNames, type ResourceType, resourceTypes } from './kinds/resource-types.ts';
 export { systemPriorityClasses } from './kinds/scheduling/priority-class.ts';
 export { classAnnotation, storageClassOf } from './kinds/storage/class-name.ts';
