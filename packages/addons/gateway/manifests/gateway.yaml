@@ -119,6 +119,13 @@ metadata:
   name: flotilla-hostnames
   namespace: kube-system
 ---
+# Only its creation time counts: the pods of older Services do not see the gateway's private address until they are annotated.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: flotilla-gateway-source
+  namespace: kube-system
+---
 apiVersion: v1
 kind: Service
 metadata:

@@ -15,6 +15,11 @@ export function nodeOriginMatch(family: IpFamily): SafeText {
   return safe`${ttl[family]} 254`;
 }
 
+/** Matches the connections that this host itself opens to a pod IP. */
+export function hostOriginMatch(family: IpFamily): SafeText {
+  return safe`${ttl[family]} 255`;
+}
+
 /**
  * Renders the static part of the pods table. All pod traffic passes the forward hook, where the
  * source's egress policies apply, then the destination's ingress policies. Traffic from the host to

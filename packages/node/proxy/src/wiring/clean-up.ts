@@ -4,6 +4,7 @@ import { responderTable } from '../avoidance/responder.ts';
 import { runCommand } from '../command.ts';
 import { servicesTable } from '../dataplane/nftables/services-table.ts';
 import { shieldTable } from '../dataplane/userspace/range-shield.ts';
+import { sourceTable } from '../gateway-source/source-table.ts';
 import { removeAcceptRules } from '../host/accept-rules.ts';
 import { clampTable } from '../host/host-rules.ts';
 import { removeTables } from '../kernel-table/remove-tables.ts';
@@ -16,7 +17,17 @@ import { leaveMesh } from '../wireguard/node-network.ts';
 
 /** Removes the proxy's rules, routes and interfaces from the host. */
 export async function cleanUp(log: Logger): Promise<void> {
-  await removeTables([servicesTable, podsTable, shieldTable, clampTable, tunnelTable, responderTable, resetsTable], runCommand);
+  const tables = [
+    servicesTable,
+    podsTable,
+    shieldTable,
+    clampTable,
+    tunnelTable,
+    responderTable,
+    resetsTable,
+    sourceTable,
+  ] as const;
+  await removeTables(tables, runCommand);
   await removeAcceptRules(runCommand);
   await leaveMesh(runCommand);
   await removeRoutingRules(runCommand);

@@ -6,6 +6,7 @@ import { SyncLoop } from '../sync-loop.ts';
 import { WarningReporter } from '../warnings.ts';
 import type { WireguardConfig } from '../wireguard/flags.ts';
 import { openNodeNetwork } from '../wireguard/node-network.ts';
+import { gatewaySourceLoop } from './gateway-source.ts';
 import type { ProxyNode } from './node.ts';
 import { gatewayReportLoop } from './report-gateway.ts';
 import type { ServiceRules } from './service-rules.ts';
@@ -46,13 +47,15 @@ export function openPodNetwork(node: ProxyNode, wireguard: WireguardConfig | und
   const { gateway } = services;
   const { nodeKubeconfig } = options;
   const reportLoops = gateway && nodeKubeconfig ? [gatewayReportLoop(node, gateway, nodeKubeconfig)] : [];
+  // In userspace mode, the connections that the proxy relays for pods would look like the gateway's.
+  const sourceLoops = services.dataPlane.name === 'nftables' ? [gatewaySourceLoop(node)] : [];
 
   return {
-    loops: [overlapLoop, ...reportLoops, ...(config.podRoutes ? [routesLoop, hostLoop] : [])],
+    loops: [overlapLoop, ...reportLoops, ...sourceLoops, ...(config.podRoutes ? [routesLoop, hostLoop] : [])],
     hostLoop,
     routesLoop: config.podRoutes ? routesLoop : undefined,
     wireguardProblem: () => network.problem,
     run: (signal) => network.run?.(() => routesLoop.changed(), signal),
-    close: () => Promise.all([routesLoop, hostLoop, overlapLoop, ...reportLoops].map((loop) => loop.close())),
+    close: () => Promise.all([routesLoop, hostLoop, overlapLoop, ...reportLoops, ...sourceLoops].map((loop) => loop.close())),
   };
 }

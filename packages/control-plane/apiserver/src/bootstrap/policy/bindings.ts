@@ -1,4 +1,4 @@
-import { gatewaySettings, proxyIdentity } from '@flotilla/api';
+import { gatewaySettings, gatewaySource, proxyIdentity } from '@flotilla/api';
 import { allow, events, type RoleSpec, read } from '../../auth/policy/notation.ts';
 import { authenticatedGroup, serviceAccountsGroup, systemMasters, unauthenticatedGroup } from '../../requests/user-info.ts';
 import { allControllersRole, controllerNames } from './controller-roles.ts';
@@ -72,7 +72,11 @@ export const namespacedRoles: readonly NamespacedRole[] = [
     name: 'extension-apiserver-authentication-reader',
     rules: [allow(read, 'core', 'configmaps', 'extension-apiserver-authentication')],
   },
-  { namespace: kubeSystem, name: 'flotilla:proxy', rules: [allow('list watch', 'core', 'configmaps', gatewaySettings.name)] },
+  {
+    namespace: kubeSystem,
+    name: 'flotilla:proxy',
+    rules: [gatewaySettings, gatewaySource.since].map(({ name }) => allow('list watch', 'core', 'configmaps', name)),
+  },
   { namespace: kubeSystem, ...leader('kube-controller-manager') },
   { namespace: kubeSystem, ...leader('kube-scheduler') },
   { namespace: kubeSystem, name: 'system:controller:bootstrap-signer', rules: [allow(read, 'core', 'secrets')] },
