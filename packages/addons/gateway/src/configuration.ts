@@ -1,6 +1,8 @@
 import {
+  addressOfHost,
   equalJson,
   gatewaySharing,
+  hostOfAddress,
   type Ingress,
   type IngressClass,
   ingressClassOf,
@@ -40,6 +42,7 @@ const noRules = new RoutingTable();
 const noPatterns: Patterns = { compilePathPattern: () => () => undefined, compileSearch: () => () => false };
 /** The key of all Gateways and routes in `Ownership`, where Ingresses have their own keys. */
 const planKey = '';
+const mayBeAddress = /^(?:\d+\.\d|\[|ip-)/;
 
 export interface ConfigurationDeps {
   readonly ingresses: { take(): Update<Persisted<Ingress>> };
@@ -89,6 +92,15 @@ export class Configuration {
   }
 
   readonly table = (entryId: string): RoutingTable => this.#tables.get(entryId) ?? noRules;
+
+  /** The host by which a request is routed. For an IP address that a namespace owns, it is the name that stands for the address. */
+  routedHost(entryId: string, host: string): string {
+    if (!mayBeAddress.test(host)) return host;
+    // The name itself leads nowhere, because no rule has a host with a trailing dot.
+    if (addressOfHost(host) !== undefined) return `${host}.`;
+    const name = hostOfAddress(host);
+    return name !== undefined && this.#ownershipOf(entryId)?.isOwned(name) === true ? name : host;
+  }
 
   match(entryId: string, asked: MatchableRequest): Rule | undefined {
     return this.table(entryId).find(asked, this.#ownershipOf(entryId));

@@ -59,7 +59,7 @@ function hostnameOf(request: IncomingMessage): string {
     .toLowerCase();
 }
 
-type Rules = Pick<Configuration, 'match' | 'matchIn' | 'hostClientAuth' | 'certificateFor' | 'plan'>;
+type Rules = Pick<Configuration, 'routedHost' | 'match' | 'matchIn' | 'hostClientAuth' | 'certificateFor' | 'plan'>;
 
 /** Matches requests to rules and resolves their backends. */
 export class Router {
@@ -78,7 +78,7 @@ export class Router {
   find(request: IncomingMessage, entry: EntryPoint, readings: readonly string[]): MatchedRule {
     if (hopsOf(request) >= hopsMax)
       throw new LocalReply(508, 'routing loop detected: the request has passed through the gateway too many times');
-    const host = hostnameOf(request);
+    const host = this.#rules.routedHost(entry.id, hostnameOf(request));
     if (host.length > hostnameMax) throw new LocalReply(400, `the host is longer than ${hostnameMax} characters`);
     if (entry.scheme === 'https') checkListenerConnection(this.#rules.plan.ports, entry.id, host, request);
     const path = pathOf(request.url ?? '/');

@@ -110,6 +110,10 @@ export class Ownership {
     return reservedAgainst(namespace) === undefined && (sharesWith(namespace) || sharesWith(rule.owner.namespace));
   }
 
+  isOwned(host: string): boolean {
+    return this.#owners.of(host).holder !== undefined;
+  }
+
   /** The namespace that decides how the TLS connections of a host are handled. */
   ownerOf(host: string): string | undefined {
     const { holder, owner } = this.#owners.of(host);

@@ -1,4 +1,4 @@
-import { type Event, gatewaySharing, type Persisted, resourceTypes } from '@flotilla/api';
+import { addressOfHost, type Event, gatewaySharing, type Persisted, resourceTypes } from '@flotilla/api';
 import { type Finding, finding } from '../finding.ts';
 import { flag, kubectl, kubectlOn } from '../text.ts';
 import { eventsOf, type View } from '../view.ts';
@@ -36,7 +36,7 @@ export function refusedHosts(view: View, object: Persisted & { readonly spec?: o
     return finding(object, {
       reason: 'HostNotOwned',
       scope: `${metadata.namespace} ${host}`,
-      cause: `${kind} ${metadata.name} gets no requests for the host ${host}, which belongs to ${owner}`,
+      cause: `${kind} ${metadata.name} gets no requests for the host ${addressOfHost(host) ?? host}, which belongs to ${owner}`,
       evidence: [part],
       ...(hostConsent(view, metadata.namespace ?? '', part) ?? {
         fix: 'Use another host, or get the consent that the message names.',

@@ -1,4 +1,12 @@
-import { type Ingress, ingressClassOf, ingressUrls, type Persisted, resourceTypes } from '@flotilla/api';
+import {
+  type Ingress,
+  ingressClassOf,
+  ingressUrls,
+  type Persisted,
+  resourceTypes,
+  servingAddresses,
+  urlRequirement,
+} from '@flotilla/api';
 import { type Analysis, type Finding, finding, isProblem, refInSameNamespace } from '../finding.ts';
 import { count, flag, kubectl, listText, patchCommand } from '../text.ts';
 import { lastWarning, namesOf, type View } from '../view.ts';
@@ -63,13 +71,9 @@ function tlsSecretProblems(view: View, ingress: Persisted<Ingress>, secretName: 
 /** A sentence after a space; '' while the Ingress has no address. */
 function whereServed(ingress: Ingress): string {
   const urls = ingressUrls(ingress);
-  const { ip, hostname } = ingress.status?.loadBalancer?.ingress?.[0] ?? {};
   if (urls.length === 0) return '';
-  // Clients resolve *.localhost to 127.0.0.1 themselves.
-  const isResolved = urls.every(
-    (url) => url.includes(`//${ip ?? hostname}`) || (ip === '127.0.0.1' && /[/.]localhost[:/]/.test(url)),
-  );
-  return ` It is at ${listText(urls)}${isResolved ? '' : `, where the name must resolve to ${ip ?? hostname}`}.`;
+  const needs = new Set(urls.flatMap((url) => urlRequirement(url, servingAddresses(ingress)) ?? []));
+  return ` It is at ${listText(urls)}${needs.size === 0 ? '' : `, where ${[...needs].join(', and ')}`}.`;
 }
 
 function wrongClass(view: View, ingress: Persisted<Ingress>): readonly Finding[] {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { appendFileSync, chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { composeNames } from '@flotilla/api';
+import { composeNames, gatewaySource, hostOfAddress } from '@flotilla/api';
 import { eventually, type fileRequires } from '@flotilla/testing';
 import type { ClusterKind, RunningCluster } from './cluster-kinds.ts';
 import { output } from './command.ts';
@@ -146,6 +146,16 @@ export function describePodBehaviors(
 
     test('reaches a Service by name', () =>
       eventually(async () => assert.equal(await inUser('timeout 5 wget -qO- http://user/'), 'served')));
+
+    test("sees the gateway's private address, as a site under an IP address", async () => {
+      await kubectl('create', 'ingress', 'user', `--rule=${hostOfAddress('203.0.113.11')}/*=user:80`);
+      const visit = (host: string) =>
+        inUser(`wget -qO- --header 'Host: ${host}' 'http://gateway.kube-system/index.html' 2>&1 || true`);
+      await eventually(async () => assert.equal(await visit('203.0.113.11'), 'served'));
+      assert.match(await visit('203.0.113.12'), /404/);
+      const requests = (await kubectl('logs', 'user', '-c', 'main')).match(/.*url:\/index\.html/g) ?? [];
+      assert.ok(requests.length > 0 && requests.every((line) => line.includes(gatewaySource.addresses.IPv4)), requests.join());
+    });
 
     test('is reached by the API server, as a webhook must be', async () => {
       assert.equal(await kubectl('get', '--raw', '/api/v1/namespaces/default/pods/user/proxy/'), 'served');
