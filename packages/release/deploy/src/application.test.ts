@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { describe, test } from 'node:test';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import type { Deployment, KubernetesObject, Secret } from '@flotilla/api';
+import { type Deployment, gatewaySource, type KubernetesObject, type Secret } from '@flotilla/api';
 import { eventually } from '@flotilla/testing';
 import {
   accountWith,
@@ -494,6 +494,57 @@ describe('a host of another namespace', { concurrency: true }, () => {
     assert.doesNotMatch(await first, /http:/);
     assert.match(await deploy('taken.test'), /^threw.*nothing was changed.*belongs to namespace "team"/s);
     await ok(deploy('free.test', true));
+  });
+});
+
+describe("the gateway's source address", { concurrency: true }, () => {
+  const key = gatewaySource.annotation;
+  const sourceOf = async (app: Releases, name = 'web') =>
+    (await app.request('GET', `services/${name}`)).metadata.annotations?.[key];
+  const withoutSite = [web(), service('web'), service('db', 'web')];
+  /** A site whose Service has no annotation yet. */
+  const runningSite = async () => {
+    const app = await newNamespace();
+    await ok(app.deploy(withoutSite, shop));
+    await app.request('POST', 'ingresses', ingress('web'));
+    return app;
+  };
+
+  test('changes with the next release of a site, whose plan names both addresses and risks, and returns with a rollback', async () => {
+    const app = await runningSite();
+    assert.match(
+      await ok(app.deploy(withoutSite, shop)),
+      /Warning: .*service\/web from 172\.16\.244\.1, and no longer from 169\.254\.1\.1.*trusts the old address.*admits private addresses/,
+    );
+    assert.deepEqual([await sourceOf(app), await sourceOf(app, 'db')], ['private', undefined]);
+    assert.match(await ok(app.deploy(withoutSite, shop)), /^ok\nNothing to change[^\n]*$/);
+
+    await ok(app.rollBack(undefined, shop));
+    assert.equal(await sourceOf(app), undefined);
+  });
+
+  test('stays for a site whose owner has declined it', async () => {
+    const app = await runningSite();
+    await app.request('PATCH', 'services/web', { metadata: { annotations: { [key]: 'node' } } });
+    assert.doesNotMatch(await ok(app.deploy(withoutSite, shop)), /172\.16/);
+    assert.equal(await sourceOf(app), 'node');
+  });
+
+  test('is no warning for a new site', async () => {
+    const app = await newNamespace();
+    assert.doesNotMatch(
+      await ok(
+        app.deploy(
+          [
+            web(),
+            service('web'),
+            ingress('web', { rules: [], defaultBackend: { service: { name: 'web', port: { number: 80 } } } }),
+          ],
+          { isDryRun: true },
+        ),
+      ),
+      /172\.16/,
+    );
   });
 });
 

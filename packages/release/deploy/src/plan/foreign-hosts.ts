@@ -1,6 +1,7 @@
 /** Finds the hosts of a release that another namespace owns and does not share. The gateway would not serve them. */
 
 import {
+  addressOfHost,
   gatewayControllerName,
   gatewaySharing,
   type Ingress,
@@ -99,7 +100,7 @@ async function recordedProblems(
     if (await mayShare(session, { host, holder, guest: namespace }, steps, records)) continue;
 
     problems.push(
-      `${nameIn(session.home, step)} has the host ${host}, which belongs to namespace ${holder}. Use another host, or release into that ` +
+      `${nameIn(session.home, step)} has the host ${addressOfHost(host) ?? host}, which belongs to namespace ${holder}. Use another host, or release into that ` +
         `namespace with -n ${holder}. To share the host, add ${namespace} to the annotation ${gatewaySharing.shareHosts} of an Ingress ` +
         `for it there. To move it here: ${assignHostCommand(host, namespace)}`,
     );

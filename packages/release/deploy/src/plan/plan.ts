@@ -22,6 +22,7 @@ import type { Checks } from './dry-run.ts';
 import { restartingNodeWarnings } from './ended-services.ts';
 import { checkFirstClaim } from './first-claim.ts';
 import { foreignFields } from './foreign-fields.ts';
+import { gatewaySourceWarnings, withGatewaySources } from './gateway-source.ts';
 import { memoryLimitProblems } from './memory-limits.ts';
 import { plainStep, planConfiguration, planJob, planOther, planSnapshot, withRepeatedJobs } from './plan-object.ts';
 import { prerequisiteProblems } from './prerequisites.ts';
@@ -45,7 +46,7 @@ export function newChecks(session: Session, targets: readonly Wanted[]): Checks 
  * @throws ConfigError with every problem that was found
  */
 export async function planRelease(session: Session, targets: readonly Wanted[], surroundings: Surroundings): Promise<Plan> {
-  const checks = newChecks(session, targets);
+  const checks = newChecks(session, await withGatewaySources(session, targets));
   const { steps, rejected } = await planSteps(checks, true);
   const accepted = steps.filter((step) => !rejected.has(step));
 
@@ -72,7 +73,7 @@ export async function planRelease(session: Session, targets: readonly Wanted[], 
 
   for (const step of steps.filter(losesProtection))
     warnings.push(`${nameIn(session.home, step)} loses the protection of ${lostProtections(step).join(', ')}`);
-  warnings.push(...(await restartingNodeWarnings(session, steps)));
+  warnings.push(...(await restartingNodeWarnings(session, steps)), ...(await gatewaySourceWarnings(session, steps)));
 
   const custom = steps.filter((step) => isCustom(step) && step.action !== 'keep').map((step) => nameIn(session.home, step));
   if (custom.length > 0) unchecked.push(`whether these become ready: ${custom.join(', ')}`);

@@ -1,21 +1,35 @@
-import { type Ingress, ingressPorts, ingressUrls, type KubernetesObject, type Service, type ServicePort } from '@flotilla/api';
-import { parseAddress, urlHost } from '@flotilla/base';
+import {
+  type Ingress,
+  ingressPorts,
+  ingressUrls,
+  type KubernetesObject,
+  type Service,
+  type ServicePort,
+  servingAddresses,
+} from '@flotilla/api';
+import { urlHost } from '@flotilla/base';
 import { countAt, fieldAt, listAt, textAt } from '@flotilla/records';
 
 /** How the user reaches a cluster's node ports. */
 export interface Entrance {
   readonly kind: 'local' | 'compose' | 'machines';
   readonly nodeAddress: string;
+  /** The host in the API's address. It leads to a machine, even if that does not know it, as a cloud VM does not know its public address. */
+  readonly apiHost?: string;
+  /** The nodes whose gateway cannot serve a site under an IP address. */
+  readonly olderNodes?: readonly string[];
 }
 
 export interface SiteAddress {
   readonly url: string;
   /** Where the URL's host is served, whether or not its name resolves to that. */
   readonly address: string;
-  /** The address inside Docker's network, for a command that runs in a container of Compose. */
+  /** Where to try if that does not respond, such as the address inside Docker's network for a command that runs there. */
   readonly innerAddress?: string;
   /** The port at which the gateway serves the same host over HTTPS. */
   readonly httpsPort?: number;
+  /** The other addresses at which it is served. */
+  readonly alternatives?: readonly string[];
 }
 
 const gatewayNodePorts: Readonly<Record<number, number>> = { 80: 30_081, 443: 30_082 };
@@ -32,12 +46,20 @@ export function ingressAddresses(ingress: Ingress, entrance: Entrance): readonly
 
   // Docker publishes the nodes' ports on the loopback address.
   const published = entrance.kind === 'compose' ? entrance.nodeAddress : address;
-  return ingressUrls(ingress).map((url) => ({
-    url: url.replace(`//${bracketed(address)}`, `//${bracketed(published)}`),
-    address: published,
-    httpsPort: ingressPorts(ingress).https,
-    ...(published !== address && { innerAddress: address }),
-  }));
+  const known = [entrance.nodeAddress, entrance.apiHost ?? entrance.nodeAddress];
+  const alternatives =
+    entrance.kind === 'compose' ? [] : [...servingAddresses(ingress), ...(entrance.kind === 'machines' ? known : [])];
+  return ingressUrls(ingress).map((url) => {
+    // A site under an address is visited there, unless that address may be a stranger's.
+    const outer = alternatives.find((one) => one === urlHost(new URL(url))) ?? published;
+    return {
+      url: url.replace(new RegExp(`//${RegExp.escape(bracketed(address))}(?=[:/])`), `//${bracketed(published)}`),
+      address: outer,
+      alternatives,
+      httpsPort: ingressPorts(ingress).https,
+      ...(outer !== address && { innerAddress: address }),
+    };
+  });
 }
 
 /** @returns undefined while the Gateway has no address */
@@ -118,14 +140,6 @@ function schemeOf({ protocol = 'TCP', appProtocol, name, port, targetPort }: Ser
 function urlOf(scheme: string, host: string, port: number): string {
   const isStandard = (scheme === 'http' && port === 80) || (scheme === 'https' && port === 443);
   return `${scheme}://${bracketed(host)}${isStandard ? '' : `:${port}`}${scheme.startsWith('http') ? '/' : ''}`;
-}
-
-/** Appends a note if the URL's host is unlikely to resolve to the address. */
-export function withResolutionNote({ url, address }: SiteAddress, { kind }: Entrance): string {
-  const host = urlHost(new URL(url));
-  const isLocalhost = /(^|\.)localhost$/.test(host);
-  const leadsThere = isLocalhost ? address === '127.0.0.1' : kind === 'machines' || parseAddress(host) !== undefined;
-  return leadsThere ? url : `${url} (the name must resolve to ${address})`;
 }
 
 function bracketed(host: string): string {

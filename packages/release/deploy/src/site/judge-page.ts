@@ -1,6 +1,6 @@
 /** Decides from its answers whether a site works. */
 
-import type { KubernetesObject } from '@flotilla/api';
+import { hostOfAddress, type KubernetesObject } from '@flotilla/api';
 import { sleep, urlHost } from '@flotilla/base';
 import { fieldAt, isEntrance, listAt, type Named, type Session, textAt } from '@flotilla/records';
 import { hasAddedProbe } from '../wait/added-probe.ts';
@@ -34,7 +34,9 @@ export function pagesOf(entry: KubernetesObject, addresses: readonly SiteAddress
     .filter(({ url }) => /^https?:/.test(url))
     .flatMap((site) => {
       const host = urlHost(new URL(site.url));
-      const rules = listAt(entry, 'spec', 'rules').filter((rule) => [undefined, host].includes(textAt(rule, 'host')));
+      const rules = listAt(entry, 'spec', 'rules').filter((rule) =>
+        [undefined, hostOfAddress(host) ?? host].includes(textAt(rule, 'host')),
+      );
       const paths = rules.flatMap((rule) => listAt(rule, 'http', 'paths')).map((path) => textAt(path, 'path') ?? '/');
       // A regular expression names no page.
       const plain = paths.filter((path) => /^\/[\w./~-]*$/.test(path)).slice(0, pathsMax);

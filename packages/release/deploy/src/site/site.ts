@@ -15,21 +15,15 @@ import {
   textAt,
 } from '@flotilla/records';
 import type { Finding } from '@flotilla/why';
+import { isEntry, surroundingsOf, type Version, workloadsBehind } from '../plan/entries.ts';
 import { gateways, namesHosts, reportedRefusals } from '../plan/foreign-hosts.ts';
 import type { Step } from '../plan/step.ts';
 import { findingsOf, NotReadyError } from '../wait/problems.ts';
-import {
-  type Entrance,
-  ingressAddresses,
-  routeAddresses,
-  type SiteAddress,
-  serviceAddresses,
-  withResolutionNote,
-} from './addresses.ts';
+import { type Entrance, ingressAddresses, routeAddresses, type SiteAddress, serviceAddresses } from './addresses.ts';
 import { awaitEndpoints } from './endpoints.ts';
 import { entranceOf } from './entrance.ts';
-import { isEntry, surroundingsOf, type Version, workloadsBehind } from './entries.ts';
 import { awaitFirstAnswer, hasOwnHealthCheck, isGood, judgePage, pagesOf } from './judge-page.ts';
+import { olderGatewayWarnings, withRequirement } from './requirements.ts';
 import { visit } from './visit.ts';
 
 const pollMs = 300;
@@ -157,13 +151,19 @@ export async function awaitSite(
   });
   const verdicts = ofSites.flat();
 
+  const urls = await inBatches(
+    found.flatMap(({ addresses }) => addresses),
+    (address) => withRequirement(address, entrance),
+  );
   const note = entrance.kind === 'compose' ? " (with Compose's default ports)" : '';
   const distinct = (lines: readonly (string | undefined)[]) => [...new Set(lines.filter((line) => line !== undefined))];
   return {
-    urls: distinct(
-      found.flatMap(({ addresses }) => addresses).map((address) => `${withResolutionNote(address, entrance)}${note}`),
-    ),
-    warnings: distinct([...found.flatMap(({ warnings }) => warnings), ...verdicts.map(({ warning }) => warning)]),
+    urls: distinct(urls.map((url) => `${url}${note}`)),
+    warnings: distinct([
+      ...own.flatMap(({ object }) => olderGatewayWarnings(object, entrance)),
+      ...found.flatMap(({ warnings }) => warnings),
+      ...verdicts.map(({ warning }) => warning),
+    ]),
     unchecked: distinct([...hidden, ...verdicts.map(({ unchecked }) => unchecked)]),
   };
 }

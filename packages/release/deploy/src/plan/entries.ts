@@ -15,7 +15,7 @@ import {
   selectsPodsOf,
   textAt,
 } from '@flotilla/records';
-import { gatewayApi } from '../plan/foreign-hosts.ts';
+import { gatewayApi } from './foreign-hosts.ts';
 
 const types = [resourceTypes.services, resourceTypes.ingresses, { ...gatewayApi, kind: 'HTTPRoute', plural: 'httproutes' }];
 
@@ -27,7 +27,7 @@ export function isEntry({ object, ...named }: Version): boolean {
 }
 
 /** The Services among `objects` to which an entry leads. */
-function servicesOf(entry: Version, objects: readonly Version[]): readonly Version[] {
+export function servicesOf(entry: Version, objects: readonly Version[]): readonly Version[] {
   if (kindOf(entry) === 'Service') return [entry];
 
   const rules = listAt(entry.object, 'spec', 'rules');
