@@ -1,4 +1,4 @@
-import type { HTTPIngressPath, Ingress, IngressBackend, Persisted } from '@flotilla/api';
+import { addressOfHost, type HTTPIngressPath, type Ingress, type IngressBackend, type Persisted } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { isChallengePath } from '@flotilla/controller-kit';
 import type { Access } from '../access/access.ts';
@@ -199,7 +199,7 @@ const requestUrl = parseTemplate('$scheme://$http_host$request_uri');
 /** A name that has rules of its own is not redirected. */
 function wwwRedirects(owner: Rule['owner'], rules: readonly Rule[]): readonly Rule[] {
   const named = new Set(rules.map(({ host }) => host));
-  const redirects = [...named].filter((host) => /^\w/.test(host)).map((host) => wwwRedirect(owner, host));
+  const redirects = [...named].filter((host) => /^\w/.test(host) && !addressOfHost(host)).map((host) => wwwRedirect(owner, host));
   return redirects.filter(({ host }) => !named.has(host));
 }
 

@@ -1,7 +1,9 @@
+import { hostOfAddress } from '@flotilla/api';
 import { healthcheckOf } from './health.ts';
 import type { Context, Member } from './member.ts';
 
 export interface Site {
+  /** For an IP address, the name that stands for it. */
   readonly host: string;
   readonly path: string;
   readonly port: number;
@@ -44,11 +46,12 @@ export function sitesOf({ report }: Context, member: Member): readonly Site[] {
   const candidates = known.includes(80) ? known.filter((port) => port !== 443) : known;
 
   return member.sites.flatMap((text) => {
-    const [, stated, host, path = '/'] = /^(?:(\d+)=)?((?:\*\.)?[a-z0-9.-]+)(\/.*)?$/i.exec(text) ?? [];
-    if (host === undefined)
-      return (
-        report.refuse(member.path, `the site ${text} is no host name; want one such as shop.example.com, without a scheme`) ?? []
-      );
+    const [, stated, written = '', path = '/'] = /^(?:(\d+)=)?([^/]+)(\/.*)?$/.exec(text) ?? [];
+    const host = hostOfAddress(written) ?? /^(?![\d.]+$)(?:\*\.)?[a-z0-9.-]+$/i.exec(written)?.[0];
+    if (host === undefined) {
+      const wanted = 'want one such as shop.example.com or 203.0.113.11, without a scheme or a port';
+      return report.refuse(member.path, `the site ${text} is no host name or IP address; ${wanted}`) ?? [];
+    }
 
     const port = stated === undefined && candidates.length === 1 ? candidates[0] : Number(stated);
     if (port) return { host: host.toLowerCase(), path, port };

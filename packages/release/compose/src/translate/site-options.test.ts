@@ -210,3 +210,19 @@ test("a protection of the gateway takes the place of a proxy's labels, and ends 
   assert.match(labeled({}, { after }).refusals, /caddy.basic_auth.a may protect web/);
   assert.match(labeled({ timeout: '5s' }, {}).refusals, /may protect web/);
 });
+
+test('a site may be an IP address, which gets no certificate', () => {
+  const hostsOf = (result: Translated) =>
+    listAt(result.object('Ingress/web'), 'spec', 'rules').map((rule) => textAt(rule, 'host'));
+  const options = { site: ['203.0.113.11', '80=[2001:DB8::1]/api', '2001:db8::2', '1.example'], redirect_www: true };
+  const result = site({ ...options, annotations: { 'cert-manager.io/issuer': 'own' } });
+  assert.deepEqual(hostsOf(result), ['ip-203-0-113-11-address', 'ip-2001-db8--1-address', 'ip-2001-db8--2-address', '1.example']);
+  assert.deepEqual(
+    tlsOf(result).map((line) => line.split(' ')[0]),
+    ['1.example', 'www.1.example'],
+  );
+
+  for (const text of ['203.0.113.256', '203.0.113.11:8080', 'http://203.0.113.11'])
+    assert.match(site({ site: text }).refusals, /is no host name or IP address/, text);
+  assert.match(site({ ...certificate, site: '203.0.113.11' }).refusals, /has only HTTP/);
+});

@@ -1,6 +1,6 @@
 /** Turns the options of a service's sites into the annotations and Secrets of its Ingress. */
 
-import { acmeAnnotations, gatewaySharing, type KubernetesObject, siteCompression } from '@flotilla/api';
+import { acmeAnnotations, addressOfHost, gatewaySharing, type KubernetesObject, siteCompression } from '@flotilla/api';
 import { checkAnnotations, nginxAnnotationPrefix } from '@flotilla/gateway/site-checks';
 import { toSeconds } from './health.ts';
 import { type Context, type Member, type SiteKey, siteKeys } from './member.ts';
@@ -58,13 +58,15 @@ export function siteOptionsOf(context: Context, member: Member, members: readonl
 
   const hosts = [...new Set(sites.map(({ host }) => host))];
   const { tls, secret } = certificatesOf(context, member, keys, {
-    hosts,
+    hosts: hosts.filter((host) => addressOfHost(host) === undefined),
     redirectsWww: /^[t1]/i.test(stated[nginx('from-to-www-redirect')] ?? ''),
     hasIssuer: ['issuer', 'cluster-issuer'].some((name) => settings.has(`cert-manager.io/${name}`)),
   });
   const plain = hosts.filter((host) => !host.endsWith('.localhost') && !tls.some((entry) => entry.hosts.includes(host)));
   if (passwords !== undefined && plain.length > 0)
-    context.report.note(`Warning: the passwords of ${plain.join(', ')} travel unencrypted, because it has no certificate`);
+    context.report.note(
+      `Warning: the passwords of ${plain.map((host) => addressOfHost(host) ?? host).join(', ')} travel unencrypted, because it has no certificate`,
+    );
 
   const secrets = [passwords, secret].filter((one) => one !== undefined);
   return { annotations, tls, secrets, protections, login: sites.length > 0 ? login : undefined };
