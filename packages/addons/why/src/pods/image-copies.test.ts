@@ -45,5 +45,5 @@ test("an Ingress's summary has its URL, and its address unless the name leads th
     return analyseIngress(viewOf([]), ingress).summary;
   };
   assert.match(summaryAt('127.0.0.1'), / It is at http:\/\/web\.localhost:30081\/\.$/);
-  assert.match(summaryAt('127.14.1.2'), /where a browser takes this name for its own computer, .* leads to 127\.14\.1\.2\.$/);
+  assert.match(summaryAt('127.14.1.2'), /where a browser takes this name for its own computer, .* a tunnel to 127\.14\.1\.2\.$/);
 });

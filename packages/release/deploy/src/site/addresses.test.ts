@@ -15,7 +15,7 @@ const dns: Readonly<Record<string, readonly string[] | undefined>> = {
   'unknown.test': undefined,
 };
 const ownComputer =
-  'a browser takes this name for its own computer, so publish the site under a name or an address that leads to';
+  'a browser takes this name for its own computer, so visitors need a domain or an IP address as the site; this URL needs a tunnel to';
 const shown = (entrance: Entrance, addresses: readonly SiteAddress[] | undefined) =>
   addresses &&
   Promise.all(addresses.map((one) => withRequirement(one, entrance, async (name) => (name in dns ? dns[name] : [one.address]))));

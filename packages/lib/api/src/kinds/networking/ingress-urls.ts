@@ -46,5 +46,5 @@ export function urlRequirement(url: string, addresses: readonly string[]): strin
   if (parseIp(host) !== undefined) return `the address must lead to ${first}, as the public address of a cloud VM does`;
   if (!/(^|\.)localhost$/.test(host)) return `the name must resolve to ${first}`;
   if (addresses.includes('127.0.0.1')) return undefined;
-  return `a browser takes this name for its own computer, so publish the site under a name or an address that leads to ${first}`;
+  return `a browser takes this name for its own computer, so visitors need a domain or an IP address as the site; this URL needs a tunnel to ${first}`;
 }
