@@ -36,8 +36,6 @@ export function certificatesOf(
   const own = ownCertificateOf(keys);
   const covered = names.filter((host) => own !== undefined && isValidFor(own.leaf, host));
   const others = names.filter((host) => !covered.includes(host));
-  if (own !== undefined && names.length === 0)
-    keys.refuse('certificate', 'cannot be used, because a site under an IP address has only HTTP; remove it');
   if (own !== undefined && others.length > 0) {
     const validity = `valid for ${own.leaf.subjectAltName?.replaceAll('DNS:', '') ?? own.leaf.subject}`;
     if (covered.length === 0)

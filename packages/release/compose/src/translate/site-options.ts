@@ -57,8 +57,11 @@ export function siteOptionsOf(context: Context, member: Member, members: readonl
   }
 
   const hosts = [...new Set(sites.map(({ host }) => host))];
+  const names = hosts.filter((host) => addressOfHost(host) === undefined);
+  if (keys.has('certificate') && hosts.length > 0 && names.length === 0)
+    keys.refuse('certificate', 'cannot be used, because a site under an IP address has only HTTP; remove it');
   const { tls, secret } = certificatesOf(context, member, keys, {
-    hosts: hosts.filter((host) => addressOfHost(host) === undefined),
+    hosts: names,
     redirectsWww: /^[t1]/i.test(stated[nginx('from-to-www-redirect')] ?? ''),
     hasIssuer: ['issuer', 'cluster-issuer'].some((name) => settings.has(`cert-manager.io/${name}`)),
   });
