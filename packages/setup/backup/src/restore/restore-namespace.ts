@@ -15,6 +15,7 @@ import { type ConfineUser, confinedAccess, userGrantOf } from './confine-access.
 import { planCopy, requireCopyName } from './copy/plan-copy.ts';
 import { createObjects } from './create-objects.ts';
 import { migrateSaved, sectionsWithSwitches } from './earlier-release.ts';
+import { tellsGatewaySource, withSavedGatewaySource } from './gateway-source.ts';
 import { sectionsOfImages } from './image-blobs.ts';
 import { findLiveObjects, findOtherOwners, type RestoreItem } from './live-objects.ts';
 import { fillClaims, holdClaims, requireSavedClaims } from './namespace-fills.ts';
@@ -176,17 +177,19 @@ async function requireNamespace({ client, namespace, copy }: Restore): Promise<v
 }
 
 /** The Namespace with its objects, all PersistentVolumes by name, and the Namespace kube-system. */
-async function readSaved({ directory, namespace }: Restore) {
+async function readSaved({ directory, namespace, reporter }: Restore) {
+  const ofGateway: Persisted[] = [];
   const objects: Persisted[] = [];
   const volumes = new Map<string, PersistentVolume>();
   let kubeSystem: Persisted | undefined;
   for await (const object of readJsonLines<Persisted>(join(directory, sections.objects))) {
     const { kind, metadata } = object;
     if (metadata.namespace === undefined && kind === 'Namespace' && metadata.name === 'kube-system') kubeSystem = object;
+    if (tellsGatewaySource(object)) ofGateway.push(object);
     if (metadata.namespace === undefined && kind === 'PersistentVolume') volumes.set(metadata.name, object as PersistentVolume);
     else if ((metadata.namespace ?? metadata.name) === namespace && !isImageCatalog(object)) objects.push(object);
   }
-  return { objects, volumes, kubeSystem };
+  return { objects: withSavedGatewaySource(objects, ofGateway, reporter), volumes, kubeSystem };
 }
 
 function chooseObjects(
