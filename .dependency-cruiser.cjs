@@ -134,7 +134,7 @@ const directoryLayers = {
   proxy: [
     ['kernel-table', 'plan'],
     ['policies', 'probes', 'routes', 'service-health'],
-    ['dataplane', 'wireguard'],
+    ['dataplane', 'gateway-source', 'wireguard'],
     ['host'],
     ['avoidance'],
     ['wiring'],

@@ -40,7 +40,6 @@ export {
   type TlsListener,
   type TlsSecret,
 } from './conventions/acme-selection.ts';
-export { addressOfHost, hostOfAddress } from './conventions/address-hosts.ts';
 export { alertAnnotations, alertNames, unconfirmedHeartbeatAnnotation } from './conventions/alerts.ts';
 export { isExcludedFromBackups, isLocalDirectory } from './conventions/backed-up-volumes.ts';
 export { backupChecksOf } from './conventions/backup-checks.ts';
@@ -286,6 +285,7 @@ export { declarableFeatures, featuresToRun, featuresToUpdate, undeclaredFeatures
 export { needsHealthCheck, needsNodePorts } from './kinds/core/service-traffic.ts';
 export { mandatoryFlowSchemas, mandatoryPriorityLevels } from './kinds/flowcontrol/mandatory.ts';
 export { definitionOf, definitionOfKind, definitions, kinds } from './kinds/kinds.ts';
+export { addressOfHost, hostOfAddress } from './kinds/networking/address-hosts.ts';
 export { allowsNamespace, gatewayControllerName, ingressClassOf } from './kinds/networking/gateway-selection.ts';
 export { ingressPorts, ingressUrls, servingAddresses, urlRequirement } from './kinds/networking/ingress-urls.ts';
 export { type ResourceNames, type ResourceType, resourceTypes } from './kinds/resource-types.ts';

@@ -1,6 +1,6 @@
 import { parseIp, urlHost } from '@flotilla/base';
-import { addressOfHost } from '../../conventions/address-hosts.ts';
 import type { Ingress } from '../../generated/types.ts';
+import { addressOfHost } from './address-hosts.ts';
 
 /**
  * The ports at which an Ingress serves HTTP and HTTPS. A controller that is reachable only on node ports lists those
