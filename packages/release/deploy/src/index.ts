@@ -7,6 +7,7 @@ export { archivesOf, composeSecretsPath, secretKeysAnnotation, valuedVariablesAn
 export { unwrittenClaimsAnnotation } from './plan/claims.ts';
 export { afterAnnotation, repeatAnnotation } from './plan/prerequisites.ts';
 export { type SecretsChoice, secretsChoices } from './plan/set-keys.ts';
+export { loginServiceOf } from './plan/site-protection.ts';
 export { lastAppliedOf } from './record/snapshot.ts';
 export { unfinishedCopyAnnotation } from './record/unfinished-copies.ts';
 export { type ReleaseOptions, release, releaseWithLock } from './release.ts';

@@ -15,6 +15,7 @@ import {
   manifest,
   ok,
   onClaim,
+  type Releases,
   readsSecret,
   secret,
   service,
@@ -489,5 +490,45 @@ describe("a site's protection", { concurrency: true }, () => {
     const output = await app.deploy([site(), service('web'), web(stuck)], shop);
     assert.match(output, /^failed.*Not applied: +ingress\/web/s);
     assert.equal(await isGuarded(), true);
+  });
+
+  const password = { 'nginx.ingress.kubernetes.io/auth-type': 'basic', 'nginx.ingress.kubernetes.io/auth-secret': 'app' };
+  const loginAt = ({ namespace }: Releases) => ({ 'nginx.ingress.kubernetes.io/auth-url': `http://sso.${namespace}.svc/auth` });
+  const sso = [service('sso', 'sso'), workload('Deployment', 'sso')];
+
+  test('keeps its Secret and its login service for as long as a failed release keeps it', async () => {
+    const { app } = await released(site());
+    await cluster().apply([volumeFor(app.namespace)]);
+    const shopAt = (version: string) => [claim(), service('web'), web(), workload('Deployment', 'db', onClaim({ version }))];
+    await ok(app.deploy([...shopAt('v1'), site()], shop));
+
+    const protection = [secret({ auth: 'a:b' }), ...sso, site({ ...password, ...loginAt(app) })];
+    const files = [...shopAt('v2'), ...protection, job('exits')];
+    const state = async () => [
+      await app.names('deployments', 'services'),
+      (await app.names('secrets')).split(' ').includes('app'),
+      JSON.stringify((await app.request('GET', 'ingresses/web')).metadata.annotations).includes('auth-url'),
+    ];
+    const published = service('public', 'web', { type: 'NodePort' });
+    assert.match(await app.deploy([published, ...files], shop), /^failed.*Removed again: +service\/public\n.*db keeps running/s);
+    assert.deepEqual(await state(), ['db sso web sso web', true, true]);
+    assert.match(await app.deploy(files, shop), /^failed/);
+    assert.deepEqual(await state(), ['db sso web sso web', true, true]);
+
+    await ok(app.rollBack(undefined, shop));
+    assert.deepEqual(await state(), ['db web web', false, false]);
+  });
+
+  test('keeps a Secret that has left the files', async () => {
+    const app = await newNamespace();
+    await ok(app.deploy([secret({ auth: 'a:b' }), web()], shop));
+    await app.request('POST', 'ingresses', site(password));
+    assert.match(await ok(app.deploy([web()], { ...shop, prunes: true })), /secret\/app.*ingress\/web still reads it/);
+  });
+
+  test('is replaced by a login only when its service is ready', async () => {
+    const { app } = await released(guarded);
+    const output = await ok(app.deploy([service('web'), web(), ...sso, site(loginAt(app))], shop));
+    assert.match(output, /deployment\/sso is ready.*ingress\/web updated/s);
   });
 });

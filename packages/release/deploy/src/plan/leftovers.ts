@@ -2,6 +2,7 @@
 
 import { isUnwrittenFileClaim, type KubernetesObject, type ResourceNames, resourceTypes } from '@flotilla/api';
 import {
+  annotationOf,
   entryOf,
   findSame,
   holdsData,
@@ -187,6 +188,9 @@ export function reads(reader: Reader, { type: { kind }, name, namespace }: Named
   const secrets = [
     ...listAt(spec ?? reader.object, 'imagePullSecrets').map((entry) => textAt(entry, 'name')),
     ...listAt(reader.object, 'spec', 'tls').map((entry) => textAt(entry, 'secretName')),
+    ...['auth-secret', 'auth-tls-secret'].map((key) =>
+      annotationOf(reader.object, `nginx.ingress.kubernetes.io/${key}`)?.replace(`${namespace}/`, ''),
+    ),
   ];
   if (kind === 'Secret' && secrets.includes(name)) return true;
   return referencesOf(spec).some((reference) => reference.kind === kind && reference.name === name);

@@ -3,7 +3,8 @@
  * the new pods start, and the second when the earlier pods are gone.
  */
 
-import { kindOf, recordAt } from '@flotilla/records';
+import { equalJson, type KubernetesObject } from '@flotilla/api';
+import { annotationOf, kindOf, recordAt } from '@flotilla/records';
 import type { Step } from './step.ts';
 
 const protectingAnnotation =
@@ -30,4 +31,21 @@ export function lostProtections(step: Step): readonly string[] {
 
 export function losesProtection(step: Step): boolean {
   return lostProtections(step).length > 0;
+}
+
+/** The Service with which the gateway checks the logins of an Ingress, if its URL names one. */
+export function loginServiceOf(
+  ingress: KubernetesObject | undefined,
+): { readonly name: string; readonly namespace: string; readonly port: number } | undefined {
+  const url = URL.parse(annotationOf(ingress, 'nginx.ingress.kubernetes.io/auth-url') ?? '');
+  const [name = '', namespace = '', zone] = url?.hostname.split('.') ?? [];
+  if (url === null || zone !== 'svc') return undefined;
+  return { name, namespace, port: Number(url.port) || (url.protocol === 'https:' ? 443 : 80) };
+}
+
+/** The new login Service of an Ingress that is already protected, and so can wait for it. */
+export function awaitedLoginOf(step: Step, steps: readonly Step[]): Step | undefined {
+  const login = updatesIngress(step) && protectionsOf(step.live).size > 0 ? loginServiceOf(step.object) : undefined;
+  if (login === undefined || equalJson(login, loginServiceOf(step.live))) return undefined;
+  return steps.find((one) => kindOf(one) === 'Service' && one.name === login.name && one.namespace === login.namespace);
 }

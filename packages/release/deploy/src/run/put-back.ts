@@ -16,6 +16,7 @@ import {
   readAll,
   type Session,
 } from '@flotilla/records';
+import { isEntry, workloadsBehind } from '../plan/entries.ts';
 import { type Protected, sortLeftovers } from '../plan/leftovers.ts';
 import { inReleaseOrder } from '../plan/order.ts';
 import { newChecks, planSteps } from '../plan/plan.ts';
@@ -86,10 +87,16 @@ export async function putBack(session: Session, undoing: Undoing): Promise<Undon
   const wanted = snapshotsOf(returning, markFor, 'the earlier version').map((one) => ({ ...one, failedSinceMs }));
   const created = existing.filter((object) => findSame(returning, object)?.content === 'absent');
   const { steps: planned, rejected } = await outlasting(session, () => planSteps(newChecks(session, wanted), false));
-  const leftovers = await outlasting(session, () => sortLeftovers(session, created, wanted));
-
   const problems = [...rejected.values()];
   const restoring = planned.filter((step) => !rejected.has(step));
+
+  // A workload that keeps running keeps what it can reach, and the protection of its site.
+  const open = held.length === 0 ? [] : restoring.filter((step) => losesProtection(step) || withEarlierAccess(step, restoring));
+  const staying = [...open, ...(open.some(losesProtection) ? neededByProtection(created) : [])];
+  remaining.push(...returning.flatMap((entry) => (findSame(staying, entry) ? { ...entry, isHeld: true } : [])));
+  const leaving = created.filter((object) => findSame(staying, object) === undefined);
+  const leftovers = await outlasting(session, () => sortLeftovers(session, leaving, wanted));
+
   const written = new Map<Step, Persisted>();
   const removed: Live[] = [];
   const attempt = async (work: () => Promise<unknown>) => {
@@ -103,12 +110,7 @@ export async function putBack(session: Session, undoing: Undoing): Promise<Undon
 
   // A workload that the release has not changed may be broken for its own reasons, and is not waited for.
   await attempt(() => runSteps(session, restoring.filter(changesObject), { written, replacesBrokenPods: true }));
-  // A workload that keeps running keeps what it can reach, and the protection of its site.
-  const [narrowed, open] =
-    held.length === 0
-      ? [restoring, []]
-      : [[], restoring.filter((step) => losesProtection(step) || withEarlierAccess(step, restoring))];
-  remaining.push(...returning.filter((entry) => findSame(open, entry) !== undefined));
+  const narrowed = held.length === 0 ? restoring : [];
   if (problems.length === 0) await attempt(() => finishSteps(session, narrowed, leftovers.removable, { written, removed }));
   const unchanged = steps.filter((step) => step.live !== undefined && findSame(before, step) === undefined);
   const hasChanged = written.size > 0 || removed.length > 0;
@@ -117,4 +119,13 @@ export async function putBack(session: Session, undoing: Undoing): Promise<Undon
 
   const restored = [...written.keys()];
   return { restored, removed, held, remaining: problems.length > 0 ? own : remaining, kept: leftovers.protected, problems };
+}
+
+/**
+ * An Ingress that stays may need a new Secret, or a new login service with its page and whatever that uses. No object tells the last,
+ * so everything stays except a new way to the earlier workloads.
+ */
+function neededByProtection(created: readonly Live[]): readonly Named[] {
+  const versions = created.filter(isRestorable).map((one) => ({ ...one, object: one.live }));
+  return versions.filter((one) => !isEntry(one) || workloadsBehind(one, versions).length > 0);
 }

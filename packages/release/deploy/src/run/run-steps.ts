@@ -5,7 +5,7 @@ import { withEarlierStrategy } from '../plan/earlier-strategy.ts';
 import { surroundingsOf, workloadsBehind } from '../plan/entries.ts';
 import { namesHosts } from '../plan/foreign-hosts.ts';
 import { statedPrerequisites } from '../plan/prerequisites.ts';
-import { gainsProtection, losesProtection } from '../plan/site-protection.ts';
+import { awaitedLoginOf, gainsProtection, losesProtection } from '../plan/site-protection.ts';
 import type { Step } from '../plan/step.ts';
 import { type Awaited, waitUntilReady } from '../wait/wait.ts';
 import { deleteBlockingPods } from './blocking-pods.ts';
@@ -34,8 +34,19 @@ export async function runSteps(
   { written, replacesBrokenPods, onNamespace }: Progress,
 ): Promise<void> {
   const { clock } = session.client;
+  let workloads: Awaited[] = [];
+  const awaitEarlier = async (awaited: readonly Awaited[]) => {
+    await waitUntilReady(session, awaited, written.size > 0);
+    const ready = awaited.filter(({ needsOnlyStart }) => !needsOnlyStart);
+    workloads = workloads.map((workload) => (findSame(ready, workload) ? { ...workload, hasNewPods: false } : workload));
+  };
+
   let reportedMs = 0;
   const apply = async (step: Step): Promise<Persisted> => {
+    const login = awaitedLoginOf(step, steps);
+    if (login !== undefined)
+      await awaitEarlier(workloads.filter((one) => workloadsBehind(login, [{ ...one, object: one.stored }]).length > 0));
+
     const stored = await write(session, withEarlierAccess(step, steps) ?? withEarlierStrategy(step) ?? step);
     written.set(step, stored);
     if (namesHosts(step)) reportedMs = clock.monotonicMs() + gatewayReportMs;
@@ -71,13 +82,6 @@ export async function runSteps(
       session.print(`${nameIn(session.home, step)} updated`);
     }
     if (ingresses.length > 0) await sleep(clock, gatewayReportMs, session.signal);
-  };
-
-  let workloads: Awaited[] = [];
-  const awaitEarlier = async (awaited: readonly Awaited[]) => {
-    await waitUntilReady(session, awaited, written.size > 0);
-    const ready = awaited.filter(({ needsOnlyStart }) => !needsOnlyStart);
-    workloads = workloads.map((workload) => (findSame(ready, workload) ? { ...workload, hasNewPods: false } : workload));
   };
 
   for (const step of steps.filter((one) => !losesProtection(one))) {
