@@ -468,6 +468,14 @@ describe('a host of another namespace', { concurrency: true }, () => {
 
     await owner.request('POST', 'ingresses', site('shop.test', 'own', { 'gateway.flotilla.local/share-hosts': guest.namespace }));
     await ok(plan(guest, site('shop.test')));
+
+    const byAddress = site('ip-203-0-113-11-address');
+    const taking = new RegExp(`takes the requests for 203.0.113.11 from ingress/all of namespace ${owner.namespace}`);
+    assert.doesNotMatch(await ok(plan(guest, byAddress)), taking);
+    await owner.request('POST', 'ingresses', { ...site(''), metadata: { name: 'all' } });
+    assert.match(await ok(plan(guest, byAddress)), taking);
+    assert.doesNotMatch(await ok(plan(owner, byAddress)), taking);
+    assert.doesNotMatch(await ok(plan(guest, site('free.test'))), /takes the requests/);
   });
 
   test('fails the release of a user who sees only one namespace, and then is refused', async () => {

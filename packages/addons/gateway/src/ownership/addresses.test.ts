@@ -33,5 +33,9 @@ for (const [address, other] of [
     await world.restart();
     assert.equal(serving(world, address), undefined);
     assert.equal(serving(world, other), second);
+
+    await world.delete('Ingress', second, 'rival');
+    await world.sync({ [host]: second });
+    assert.equal(serving(world, address), second, 'once it is given back');
   });
 }

@@ -34,6 +34,7 @@ import {
 } from '@flotilla/records';
 import type { Finding } from '@flotilla/why';
 import { findingsOf } from '../wait/problems.ts';
+import type { Checks } from './dry-run.ts';
 import type { Step } from './step.ts';
 
 export const gatewayApi = { group: 'gateway.networking.k8s.io', version: 'v1', namespaced: true };
@@ -80,6 +81,32 @@ export async function checkHosts(session: Session, steps: readonly Step[]): Prom
     return refusals.map(({ evidence }) => `${nameIn(session.home, step)}: ${evidence.join('; ')}`);
   });
   return (await Promise.all(problems)).flat();
+}
+
+/** Like a name, an address comes before the rules without a host. But with those, another namespace may have meant to serve it. */
+export async function takenAddressWarnings({ session, hidden }: Checks, steps: readonly Step[]): Promise<readonly string[]> {
+  const taken = steps.filter(namesHosts).flatMap((step) => {
+    const added = new Set(hostsOf(step.object)).difference(new Set(step.live ? hostsOf(step.live) : []));
+    return [...added].flatMap((host) => (addressOfHost(host) === undefined ? [] : { step, host }));
+  });
+  if (taken.length === 0) return [];
+
+  const ingresses = await listLive(session, resourceTypes.ingresses, undefined);
+  if (ingresses === undefined) hidden.push('the Ingresses of other namespaces that may serve the same IP address');
+
+  const warnings: string[] = [];
+  for (const other of ingresses ?? []) {
+    // The cast is safe, because the object was read from the resource of Ingresses.
+    const ingress = other.live as Persisted<Ingress>;
+    if (!ingressHostClaims(ingress).some(({ host }) => host === '') || !(await isServedByGateway(session, ingress))) continue;
+
+    for (const { step, host } of taken.filter((one) => one.step.namespace !== other.namespace))
+      warnings.push(
+        `${nameIn(session.home, step)} takes the requests for ${addressOfHost(host)} from ingress/${other.name} of namespace ${other.namespace}, ` +
+          `which serves every host without an owner. If you withdraw the site, give them back: ${assignHostCommand(host, other.namespace ?? '')}`,
+      );
+  }
+  return warnings;
 }
 
 async function recordedProblems(

@@ -14,7 +14,7 @@ import {
   textAt,
 } from '@flotilla/records';
 import type { Checks } from './dry-run.ts';
-import { checkHosts } from './foreign-hosts.ts';
+import { checkHosts, takenAddressWarnings } from './foreign-hosts.ts';
 import type { Step } from './step.ts';
 
 /**
@@ -23,6 +23,7 @@ import type { Step } from './step.ts';
  */
 export async function checkRouting(checks: Checks, steps: readonly Step[]): Promise<readonly string[]> {
   const ofHosts = await checkHosts(checks.session, steps);
+  checks.warnings.push(...(await takenAddressWarnings(checks, steps)));
   // An operator creates pods and Services that the release does not show.
   if (steps.some(isCustom)) return ofHosts;
 
