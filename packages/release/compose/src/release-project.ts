@@ -174,6 +174,7 @@ async function localFacts(
     uses,
     readHostPath: (path) => paths.getOrInsertComputed(path, readHostPath),
     userId: process.platform === 'linux' ? process.getuid?.() : undefined,
+    nowMs: Date.now(),
     newVersion: () => randomBytes(8).toString('hex'),
     localVolumes: volumes ?? new Map(),
     images: {},

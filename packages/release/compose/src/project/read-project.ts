@@ -1,12 +1,12 @@
 import { dirname, resolve } from 'node:path';
-import { isRecord } from '@flotilla/api';
 import { ConfigError, errorMessage } from '@flotilla/base';
+import { recordAt } from '@flotilla/records';
 import { fileLimits, readLimited } from '@flotilla/system';
 import { decodeYaml, parseConfig } from '@flotilla/yaml';
 import type { Facts } from '../translate/facts.ts';
 import { type Project, parseProject, withSingleDollars } from '../translate/model.ts';
 import { ComposeProgram } from './compose-program.ts';
-import { referencesOf, usesOf } from './variable-uses.ts';
+import { referencesOf, refuseCutPasswords, usesOf } from './variable-uses.ts';
 
 interface ProjectFlags {
   readonly filename: readonly string[];
@@ -45,7 +45,7 @@ export async function readProject({ filename, app, profile = [], variables = [] 
   ];
 
   // Each run of Compose takes a tenth of a second or more.
-  const mayHaveExtensions = files.some(({ text }) => /x-flotilla|include|extends/.test(text));
+  const mayHaveExtensions = files.some(({ text }) => /x-fl|include|extends/i.test(text));
   const [compose, json, yaml, written] = await ComposeProgram.use(flags, (program) =>
     Promise.all([
       program,
@@ -71,6 +71,8 @@ export async function readProject({ filename, app, profile = [], variables = [] 
   const override = JSON.stringify({ 'x-values': expressions });
   const resolved = Object.keys(expressions).length > 0 && (await compose.config('json', { override }));
   const values: LoadedProject['variables'] = resolved ? Reflect.get(parseProject(resolved.stdout), 'x-values') : {};
+  const { unset, warnings } = parseWarnings((resolved || json).stderr);
+  refuseCutPasswords({ project, directory }, written, variables, unset);
 
   return {
     compose,
@@ -79,7 +81,8 @@ export async function readProject({ filename, app, profile = [], variables = [] 
     directory,
     variables: Object.fromEntries(contents.map((name) => [name, values[name] ?? ''])),
     uses: usesOf({ project, directory }, written, references, values),
-    ...parseWarnings((resolved || json).stderr),
+    unset,
+    warnings,
   };
 }
 
@@ -102,19 +105,16 @@ function readText(path: string): string {
   }
 }
 
-/** Compose's JSON lacks the `x-` keys of services and volumes, which only its YAML has. */
+/** Compose's JSON lacks the `x-` keys of services and volumes, which only its YAML has. A misspelled `x-flotilla` is copied too. */
 function withExtensions(project: Project, yaml: string): Project {
-  if (!yaml.includes('x-flotilla')) return project;
+  if (!/x-fl/i.test(yaml)) return project;
 
   const model = parseConfig(withSingleDollars(yaml));
   const extended = <T>(section: 'services' | 'volumes', entries: Readonly<Record<string, T>> = {}) =>
     Object.fromEntries(
       Object.entries(entries).map(([name, entry]) => {
-        const extension = [section, name, 'x-flotilla'].reduce(
-          (parent, key) => (isRecord(parent) ? parent[key] : undefined),
-          model,
-        );
-        return [name, extension === undefined ? entry : { ...entry, 'x-flotilla': extension }];
+        const extensions = Object.entries(recordAt(model, section, name)).filter(([key]) => /^x-fl/i.test(key));
+        return [name, { ...entry, ...Object.fromEntries(extensions) }];
       }),
     );
   return { ...project, services: extended('services', project.services), volumes: extended('volumes', project.volumes) };

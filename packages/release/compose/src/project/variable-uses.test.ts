@@ -92,3 +92,23 @@ test('a variable in an env_file counts, and so does a missing file that has only
     assert.equal((await release(t, { DB_KEY: 'rotated' }, { after, files: moved, ...live })).refusals, '');
   }
 });
+
+const withWeb = (keys: string) => ({ 'compose.yaml': `services: { web: { image: app, expose: [80], ${keys} } }` });
+const flags = { site: ['web=a.example'] };
+
+test('a misspelled x-flotilla does not leave its site open', async (t) => {
+  const { refusals } = await release(t, {}, { flags, files: withWeb('x-Flotila: { allow: 192.0.2.1 }, x-flags: { a: 1 }') });
+  assert.equal(refusals, 'services.web.x-Flotila: is misspelled; write x-flotilla');
+});
+
+test('a password that Compose would cut at a $ is refused without its end, and passes in single quotes', async (t) => {
+  const withPassword = (written: string, variables: object) =>
+    release(t, variables, { flags, files: withWeb(`x-flotilla: { passwords: { staff: "${written}" } }, command: $OTHER`) });
+  const isRefusal = ({ message }: Error) =>
+    /passwords.staff would be cut short.*single quotes/.test(message) && !/sword1/.test(message);
+
+  await assert.rejects(withPassword('$PW', { SHARED: 'pa$sword1', PW: '$SHARED' }), isRefusal);
+  await assert.rejects(withPassword('pa$sword1', {}), isRefusal);
+  const quoted = await withPassword('$PW', { PW: "'pa$sword1'" });
+  assert.match(quoted.refusals, /^: these variables are not set: OTHER;[^\n]*$/);
+});

@@ -2,6 +2,7 @@
 
 import { relative, resolve } from 'node:path';
 import { isRecord } from '@flotilla/api';
+import { ConfigError } from '@flotilla/base';
 import { fieldAt, listAt, recordAt, textAt } from '@flotilla/records';
 import type { VariableUse } from '../translate/facts.ts';
 import type { Project, Service } from '../translate/model.ts';
@@ -70,6 +71,39 @@ export function usesOf(
     return [name, [...interpolated, ...passedOn(service, own), ...wholeFiles(own, directory)]] as const;
   });
   return Object.fromEntries(entries);
+}
+
+/**
+ * Compose takes the end of `pa$sword` for a variable, also in `.env`. So this must come before anything that prints or stores `unset`.
+ * @param variableFiles those that take the place of `.env`
+ * @throws ConfigError
+ */
+export function refuseCutPasswords(
+  { project, directory }: Located,
+  written: unknown,
+  variableFiles: readonly string[],
+  unset: readonly string[],
+): void {
+  if (unset.length === 0) return;
+
+  const paths = variableFiles.length > 0 ? variableFiles.map((path) => resolve(path)) : ['.env'];
+  const lines = new Map(envFilesOf({ env_file: paths }, directory).flatMap(({ text }) => assignmentsIn(text ?? '')));
+  const namesIn = (value: unknown) => referencesIn(value, '').map(({ name }) => name);
+  const isCut = (password: unknown) => {
+    const names = new Set(namesIn(password));
+    for (const name of names) for (const inner of namesIn(lines.get(name))) names.add(inner);
+    // A variable that is the whole password may be named, and the translation does that.
+    const [, whole] = /^\$\{?(\w+)\}?$/.exec(String(password)) ?? [];
+    return unset.some((name) => name !== whole && names.has(name));
+  };
+
+  for (const name of Object.keys(project.services))
+    for (const [user, password] of Object.entries(recordAt(written, 'services', name, 'x-flotilla', 'passwords')))
+      if (isCut(password))
+        throw new ConfigError(
+          `services.${name}.x-flotilla.passwords.${user} would be cut short, because Compose takes a $ in it for a variable that is not set. ` +
+            'In a file of variables such as .env, put the value in single quotes. In a Compose file, write $$ for each $',
+        );
 }
 
 /** The variables for which the file has no value: those of the owner's shell, and those of an `env_file`. */

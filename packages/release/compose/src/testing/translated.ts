@@ -82,6 +82,7 @@ export function translated(services: Readonly<Record<string, object>>, setting: 
     peers: [],
     uses: {},
     userId,
+    nowMs: Date.now(),
     newVersion: () => randomUUID().replaceAll('-', ''),
     directory: '/home/me/shop',
     text: JSON.stringify(services),

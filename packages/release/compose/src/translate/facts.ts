@@ -121,6 +121,7 @@ export interface Facts {
   readHostPath(path: string): HostPath;
   /** The user who releases. Undefined on a system whose user IDs mean nothing in a container, such as macOS. */
   readonly userId: number | undefined;
+  readonly nowMs: number;
   /** A new, random name for a version of a writable file. */
   newVersion(): string;
   /** The local engine's volumes: each under its name, and the project's anonymous ones under `SERVICE:PATH` too. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { annotationOf, fieldAt, withField } from '@flotilla/records';
-import { type Translated, translated } from '../testing/translated.ts';
+import { type Setting, type Translated, translated } from '../testing/translated.ts';
 import { runningServices } from './running.ts';
 
 const inNetworks = (...names: string[]) => ({ networks: Object.fromEntries(names.map((name) => [name, null])) });
@@ -48,4 +48,16 @@ test('the facts of a running image are written again as they were read, so a rep
   const live = after.objects.map((object) => withField(object, ['metadata', 'annotations', 'flotilla.local/image'], text));
   const [service] = runningServices({ live, application: 'shop', namespace: 'shop' });
   assert.equal(JSON.stringify(service?.image), text);
+});
+
+test('the gateway reaches the login service of a kept site, and not that of a removed one', () => {
+  const sso = { expose: ['4180'], ...inNetworks('auth') };
+  const first = translated({ sso, web: { expose: ['80'], 'x-flotilla': { site: 'a.example', login: 'http://sso:4180/auth' } } });
+  const admitsGateway = (setting: Setting) =>
+    /gateway.*"port":4180/.test(JSON.stringify(translated({ sso }, setting).object('NetworkPolicy/sso')));
+  assert.deepEqual([{ after: first, keepsLeftovers: true }, { live: first.objects }, { after: first }].map(admitsGateway), [
+    true,
+    true,
+    false,
+  ]);
 });

@@ -1,10 +1,12 @@
 /** Services that have left the files, as with their profile, but still run. As in Docker, they stay in their networks. */
 
 import { composeNames, type KubernetesObject } from '@flotilla/api';
+import { loginServiceOf } from '@flotilla/deploy';
 import { annotationOf, fieldAt, listAt, textAt, withField } from '@flotilla/records';
 import type { Context, Member } from './member.ts';
 import { namesOf, networksAnnotation, networksOf, peerSelector } from './network.ts';
 import { findLive } from './running.ts';
+import type { Login } from './site-options.ts';
 
 export interface KeptService {
   readonly label: string;
@@ -14,11 +16,16 @@ export interface KeptService {
   readonly policy: KubernetesObject | undefined;
 }
 
-export function keptServices({ facts, running }: Context, members: readonly Member[]): readonly KeptService[] {
+function keptLabels({ facts, running }: Context, members: readonly Member[]): readonly string[] {
   const staying = running.filter(({ owner }) => owner === 'none' || (owner === 'project' && facts.keepsLeftovers));
-  return staying.flatMap(({ label }) => {
+  return staying.map(({ label }) => label).filter((label) => members.every((member) => member.label !== label));
+}
+
+export function keptServices(context: Context, members: readonly Member[]): readonly KeptService[] {
+  const { facts } = context;
+  return keptLabels(context, members).flatMap((label) => {
     const policy = findLive(facts, 'NetworkPolicy', label);
-    if (policy === undefined || members.some((member) => member.label === label)) return [];
+    if (policy === undefined) return [];
 
     const admitted = admittedBy(policy);
     // A policy of Flotilla 0.10 names only the peers.
@@ -30,6 +37,15 @@ export function keptServices({ facts, running }: Context, members: readonly Memb
     );
     const added = peers.map((peer) => peer.label).filter((peer) => !admitted.includes(peer));
     return peers.length === 0 ? [] : { label, peers, policy: added.length === 0 ? undefined : withPeers(policy, added) };
+  });
+}
+
+/** The services of the release with which the gateway checks the logins of kept sites. */
+export function keptLogins(context: Context, members: readonly Member[]): readonly Login[] {
+  return keptLabels(context, members).flatMap((label) => {
+    const login = loginServiceOf(findLive(context.facts, 'Ingress', label));
+    const member = members.find((one) => one.label === login?.name && context.facts.namespace === login.namespace);
+    return member === undefined || login === undefined ? [] : { member, port: login.port };
   });
 }
 

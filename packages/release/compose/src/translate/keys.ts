@@ -121,6 +121,9 @@ export function checkKeys(project: Project, report: Report): void {
     check(service, { table: serviceRules, root: ['services', name], report }, []);
 }
 
+/** Compose itself refuses a key that does not begin with `x-`. */
+const likeOwnExtension = /^x-fl[ao]*t+[aeiy]?l+i?as?$/i;
+
 interface Walk {
   readonly table: Rules;
   readonly root: KeyPath;
@@ -134,6 +137,9 @@ function check(parent: unknown, walk: Walk, parentPath: KeyPath, parentPattern =
 
   for (const [key, value] of Object.entries(parent ?? {})) {
     const isOthersExtension = !hasNames && key.startsWith('x-') && key !== 'x-flotilla';
+    // If it were skipped, a site would lack its protection.
+    if (isOthersExtension && likeOwnExtension.test(key) && patterns.includes(`${parentPattern}x-flotilla`))
+      report.refuse([...root, ...parentPath, key], 'is misspelled; write x-flotilla');
     if (isOthersExtension || isBlank(value)) continue;
 
     const path = [...parentPath, key];

@@ -73,9 +73,6 @@ export function membersOf(context: Context): readonly Member[] {
 function memberOf({ project, facts, choices, report }: Context, name: string, service: Service): Member {
   const path = ['services', name];
   const extension = readExtension(service['x-flotilla'], extensionKeys, path, report, siteKeys);
-  // It would be skipped as another tool's key, and its site would lack its protection.
-  for (const key of Object.keys(service).filter((one) => /^x-flot+il+a$/i.test(one) && one !== 'x-flotilla'))
-    report.refuse([...path, key], 'is misspelled; write x-flotilla');
   const sites = ownValue(choices.sites, name) ?? extension.site ?? [];
   const published = ownValue(choices.published, name) ?? extension.publish ?? [];
 

@@ -57,14 +57,17 @@ test('a proxy that needs Docker is refused with the sites that the labels name',
     { environment: { VIRTUAL_HOST: 'a.example', VIRTUAL_PORT: '81' } },
   ];
   for (const app of apps)
-    assert.match(translated({ proxy, app }).refusals, /put proxy into a profile, and pass --site app:81=a.example$/m);
+    assert.match(
+      translated({ proxy, app }).refusals,
+      /first move any password, login or allowlist of proxy to x-flotilla\. Then put proxy into a profile, and pass --site app:81=a.example$/m,
+    );
 });
 
 test("a service that its proxy's configuration protects becomes no site unasked", () => {
   const flags = { site: ['app=a.example'] };
   const guarded = `${caddyfile}\nbasic_auth {\n staff hash\n}`;
   assert.match(project(guarded, { flags }).refusals, /basic_auth in the configuration of proxy may protect app/);
-  assert.match(notesOf(guarded), /replace its basic_auth with keys of x-flotilla/);
+  assert.match(notesOf(guarded), /first move any password.*, such as its basic_auth, to x-flotilla/);
   assert.equal(project(`${caddyfile}\n# basic_auth\nheader_up X-Real-IP {client_ip}`, { flags }).refusals, '');
 });
 

@@ -94,7 +94,9 @@ export function adviseOnProxies(context: Context, proxies: readonly OwnProxy[], 
       ({ member: other, port, host = 'HOST' }) => `--site ${other.name}${port ? `:${port}` : ''}=${host}`,
     );
     const names = upstreams.map((one) => one.member.name).join(', ');
-    const replace = `put ${name} into a profile${flags.length > 0 ? `, and pass ${flags.join(' ')}` : ''}`;
+    // Many protections cannot be seen from here, and none once the proxy is in a profile.
+    const move = `first move any password, login or allowlist of ${name}${protection ? `, such as its ${protection},` : ''} to x-flotilla`;
+    const replace = `${move}. Then put ${name} into a profile${flags.length > 0 ? `, and pass ${flags.join(' ')}` : ''}`;
 
     if (needsDocker) {
       report.refuse(path, `is the proxy of ${names}, and needs Docker to find them. The gateway takes its place: ${replace}`);
@@ -104,12 +106,11 @@ export function adviseOnProxies(context: Context, proxies: readonly OwnProxy[], 
     if (webPortsOf(member, ['443']).length === 0 || published.length > 0) continue;
 
     const loop = sites.length > 0 ? ` As a site it gets plain HTTP, so a redirect to HTTPS never ends.` : '';
-    const lost = protection === undefined ? '' : `, and replace its ${protection} with keys of x-flotilla`;
     const publish = webPortsOf(member).map((port) => `--publish ${name}:${port}`);
     const keep = [...(sites.length > 0 ? [`--site ${name}=`] : []), ...publish].join(' ');
     const freeing = context.facts.gatewayPorts?.length === 0 ? '' : `, and ${freeingAdvice}`;
     report.note(
-      `Own proxy: ${name} serves HTTPS for ${names}.${loop}\n  To let the gateway do that, ${replace}${lost}.\n  To keep it, pass ${keep}${freeing}`,
+      `Own proxy: ${name} serves HTTPS for ${names}.${loop}\n  To let the gateway do that, ${replace}.\n  To keep it, pass ${keep}${freeing}`,
     );
   }
   for (const exposure of all) warnOfHeldPorts(context, exposure);

@@ -5,7 +5,7 @@ import { manifest } from './manifest.ts';
 import type { Context, Member } from './member.ts';
 import { namedPort, selectorOf } from './network.ts';
 import { type ContainerPort, protocolOf, type Site } from './ports.ts';
-import type { SiteOptions } from './site-options.ts';
+import type { Login, SiteOptions } from './site-options.ts';
 
 export interface PublishedPort extends ContainerPort {
   /** The port on the nodes. */
@@ -35,9 +35,9 @@ export function siteObjectsOf({ member: { label }, sites, options }: Exposure): 
 }
 
 /** The ports of a service to which the gateway connects: those of its sites, and those at which it checks the logins of any site. */
-export function gatewayPortsOf(member: Member, all: readonly Exposure[]): readonly number[] {
+export function gatewayPortsOf(member: Member, all: readonly Exposure[], kept: readonly Login[]): readonly number[] {
   const sites = all.flatMap((one) => (one.member === member ? one.sites : []));
-  const logins = all.flatMap(({ options: { login } }) => (login?.member === member ? login : []));
+  const logins = [...all.flatMap(({ options }) => options.login ?? []), ...kept].filter((login) => login.member === member);
   return [...new Set([...sites, ...logins].map(({ port }) => port))];
 }
 

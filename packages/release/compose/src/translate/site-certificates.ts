@@ -2,6 +2,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import type { KubernetesObject } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
+import { textAt } from '@flotilla/records';
 import { secretOf } from './manifest.ts';
 import type { Context, Member, SiteKey } from './member.ts';
 import { uniqueLabel } from './names.ts';
@@ -56,6 +57,15 @@ export function certificatesOf(
   if (own === undefined) return { tls, secret: undefined };
 
   const secretName = `${label}-certificate`;
+  const lapse = covered.length > 0 ? lapseOf(own.leaf, facts.nowMs) : undefined;
+  if (lapse !== undefined) {
+    // One that is in use must not hold up an urgent release.
+    const stored = textAt(findLive(facts, 'Secret', secretName), 'data', 'tls.crt');
+    const text = `${lapse}, so browsers refuse the site; replace it`;
+    if (stored === Buffer.from(own.cert).toString('base64')) report.note(`Warning: the certificate of ${name} ${text}`);
+    else keys.refuse('certificate', text);
+  }
+
   const data = new Map(Object.entries({ 'tls.crt': own.cert, 'tls.key': own.key }));
   const secret = { ...secretOf(secretName, data, {}), type: 'kubernetes.io/tls' };
   return { tls: [{ hosts: covered, secretName }, ...tls], secret };
@@ -64,6 +74,11 @@ export function certificatesOf(
 /** The same name with or without `www.`. */
 function wwwAliasOf(host: string): string {
   return host.startsWith('www.') ? host.slice('www.'.length) : `www.${host}`;
+}
+
+function lapseOf({ validFromDate, validToDate }: X509Certificate, nowMs: number): string | undefined {
+  if (nowMs < validFromDate.getTime()) return `is not valid before ${validFromDate.toISOString()}`;
+  return nowMs > validToDate.getTime() ? `expired at ${validToDate.toISOString()}` : undefined;
 }
 
 function isValidFor(leaf: X509Certificate, host: string): boolean {

@@ -144,6 +144,8 @@ test('options need a site, unless the owner has withdrawn it', () => {
 
 test('a misspelled x-flotilla is not taken for the key of another tool', () => {
   assert.match(translated({ web: { 'x-flotila': allow } }).refusals, /x-flotila: is misspelled/);
+  const volumes = { data: { 'x-flottila': { size: '5Gi' } } };
+  assert.match(translated({ web: {} }, { project: { volumes } }).refusals, /volumes.data.x-flottila: is misspelled/);
   assert.equal(translated({ web: { 'x-flotilla-defaults': allow } }).refusals, '');
 });
 
@@ -167,6 +169,20 @@ test("the owner's certificate serves the names for which it is valid, and others
   assert.match(result.notes.join(), /Not in the certificate of web: c.example/);
   assert.equal(atob(textAt(result.object('Secret/web-certificate'), 'data', 'tls.key') ?? ''), pair.key);
   assert.deepEqual(tlsOf(site({ ...certificate, redirect_www: true })), ['a.example,www.a.example web-certificate']);
+});
+
+test('a certificate outside its dates is refused, unless the site already has it or is withdrawn', () => {
+  const nowMs = Date.now() + 2 * 86_400_000;
+  assert.match(site(certificate, { nowMs }).refusals, /certificate: expired at .*; replace it/);
+  assert.match(site(certificate, { nowMs: 0 }).refusals, /certificate: is not valid before/);
+  assert.equal(site(certificate, { nowMs, flags: { site: ['web='] } }).refusals, '');
+
+  const after = site(certificate);
+  const unchanged = site(certificate, { nowMs, after });
+  assert.deepEqual([after.refusals, unchanged.refusals], ['', '']);
+  assert.match(unchanged.notes.join(), /Warning: the certificate of web expired at/);
+  const other = authority.issue({ commonName: 'other', hosts: ['a.example'] });
+  assert.match(site({ certificate: other.cert, certificate_key: other.key }, { nowMs, after }).refusals, /expired at/);
 });
 
 test('without ACME, a site uses a Secret that exists or that cert-manager will write', () => {

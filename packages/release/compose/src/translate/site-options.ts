@@ -16,8 +16,13 @@ export interface SiteOptions {
   readonly secrets: readonly KubernetesObject[];
   /** Such as `a password`. A service whose site is withdrawn keeps them. */
   readonly protections: readonly string[];
-  /** The service of the project with which the gateway checks each request. */
-  readonly login: { readonly member: Member; readonly port: number } | undefined;
+  readonly login: Login | undefined;
+}
+
+/** The service of the project with which the gateway checks each request. */
+export interface Login {
+  readonly member: Member;
+  readonly port: number;
 }
 
 /** An annotation's value, and the key of `x-flotilla` that it comes from. */
@@ -129,7 +134,7 @@ function resolveLogin(
   members: readonly Member[],
   keys: SiteKeys,
   settings: Settings,
-): SiteOptions['login'] {
+): Login | undefined {
   const setting = settings.get(nginx('auth-url'));
   const [, scheme, host = '', stated, rest] =
     /^(https?):\/\/([\w.-]+)(?::(\d+))?([/?].*)?$/.exec(setting?.value.trim() ?? '') ?? [];

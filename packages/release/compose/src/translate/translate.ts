@@ -7,7 +7,7 @@ import { type Choices, readExtension, withRemembered } from './choices.ts';
 import { type DataCopy, isFirstCopyOfData } from './data-directory.ts';
 import { withoutDeviceVolumes } from './device-volumes.ts';
 import type { Facts, Memory } from './facts.ts';
-import { keptAliases, keptServices } from './kept-services.ts';
+import { keptAliases, keptLogins, keptServices } from './kept-services.ts';
 import { checkKeys } from './keys.ts';
 import { manifest } from './manifest.ts';
 import { type Context, membersOf } from './member.ts';
@@ -84,6 +84,7 @@ export function translate(written: Project, given: Facts): Translation {
   adviseOnProxies(context, proxies, parts);
   const unprotected = checkProtection(context, parts, proxies);
   const kept = keptServices(context, members);
+  const logins = keptLogins(context, members);
 
   const placements = placeMembers(
     context,
@@ -98,7 +99,7 @@ export function translate(written: Project, given: Facts): Translation {
     ...storage.objects,
     ...parts.map(({ member, published }) =>
       policyOf(context, member, members, {
-        gatewayPorts: gatewayPortsOf(member, parts),
+        gatewayPorts: gatewayPortsOf(member, parts, logins),
         published: published.map(({ port, protocol }) => ({ port, protocol })),
         keptPeers: kept.filter(({ peers }) => peers.includes(member)).map(({ label }) => label),
       }),
@@ -106,7 +107,7 @@ export function translate(written: Project, given: Facts): Translation {
     ...members.flatMap((member) =>
       member.isJob
         ? []
-        : serviceOf(context, member, members, gatewayPortsOf(member, parts), keptAliases(context, member, members, kept)),
+        : serviceOf(context, member, members, gatewayPortsOf(member, parts, logins), keptAliases(context, member, members, kept)),
     ),
     ...parts.flatMap(({ member, mounts, sites }) =>
       workloadOf(context, member, {
