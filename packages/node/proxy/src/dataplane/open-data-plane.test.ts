@@ -58,6 +58,16 @@ test('with an outdated nft, nftables mode fails naming the version and auto mode
   await assert.rejects(open('auto', '10.96.0.0/16', old), { message: '10.96.0.0/16 made local' });
 });
 
+test("userspace mode removes the table that would give its relayed connections the gateway's address", async () => {
+  const inputs: unknown[] = [];
+  const run: RunCommand = async (_program, args, input) => {
+    inputs.push(input);
+    return args[0] === 'list' ? 'table ip flotilla-source\n' : '';
+  };
+  await assert.rejects(open('userspace', '10.96.0.0/16', run), { message: '10.96.0.0/16 made local' });
+  assert.match(inputs.join(), /delete table ip flotilla-source/);
+});
+
 test('a killed nft check neither selects userspace mode nor disables NetworkPolicies', async () => {
   const killed = async (_program: string, args: readonly string[]) =>
     args[0] === '--check' ? runUnchecked('sh', ['-c', 'kill -KILL $$']) : '';

@@ -3,6 +3,7 @@ import { isInCidr, parseSubnet, subnetOf } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
 import type { RunCommand } from '../command.ts';
 import type { Config } from '../config.ts';
+import { sourceTable } from '../gateway-source/source-table.ts';
 import { probeExpressions } from '../kernel-table/kernel-options.ts';
 import type { KernelTableDeps } from '../kernel-table/kernel-table.ts';
 import { removeTables } from '../kernel-table/remove-tables.ts';
@@ -42,7 +43,7 @@ export async function openDataPlane(config: Config, deps: DataPlaneDeps): Promis
   if (config.proxyMode === 'nftables') throw new ConfigError(`--proxy-mode=nftables: ${problem}`);
   if (!config.loopbackServices) refuseOwnAddress(config.serviceRange.text);
   deps.log.warn({ mode: 'userspace', why: problem }, 'proxying Services in userspace');
-  if (!config.loopbackServices) await removeTables([servicesTable], deps.run);
+  if (!config.loopbackServices) await removeTables([servicesTable, sourceTable], deps.run);
   return openUserspace(config.serviceRange, deps, problem);
 }
 

@@ -71,6 +71,15 @@ test('in userspace mode, a hostPort does not capture Services on the same port',
   assert.deepEqual([await podB.ask('10.96.0.5', 80), await podB.ask(addresses.host, 80)], ['service', 'hostPort']);
 });
 
+test("in userspace mode, the table of the gateway's address does not return with saved rules", {
+  skip: namespacesMissing,
+}, async (t) => {
+  const { run } = await makeTestHosts(t);
+  await run('nft', ['add table ip flotilla-source']);
+  await hostRules(config, true, { run, clock: systemClock, log: silentLogger })();
+  assert.doesNotMatch(await run('nft', ['list', 'tables']), /flotilla-source/);
+});
+
 test('an IPv4 cluster opens "ip6tables -P INPUT DROP" only while it serves the gateway over IPv6', {
   skip: namespacesMissing || requires(program('ip6tables')).skip,
 }, async (t) => {

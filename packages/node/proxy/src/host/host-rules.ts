@@ -3,6 +3,7 @@ import { canaryChain, enableIpv6Forwarding, ipv6Problem } from '@flotilla/system
 import { type Config, serviceCidrs } from '../config.ts';
 import { servicesTable } from '../dataplane/nftables/services-table.ts';
 import { renderShieldTable, shieldTable } from '../dataplane/userspace/range-shield.ts';
+import { sourceTable } from '../gateway-source/source-table.ts';
 import { KernelTable, type KernelTableDeps } from '../kernel-table/kernel-table.ts';
 import { removeTables } from '../kernel-table/remove-tables.ts';
 import { untilReload } from '../kernel-table/until-reload.ts';
@@ -37,7 +38,7 @@ export function hostRules(
   });
   const routeServices = (range: Subnet) => (isUserspace ? routes.makeLocal(range) : routes.makeTranslatable({ text: range }));
   const removeOtherMode = untilReload(deps, () =>
-    removeTables([isUserspace ? servicesTable : shieldTable], deps.run).catch((err: unknown) =>
+    removeTables(isUserspace ? [servicesTable, sourceTable] : [shieldTable], deps.run).catch((err: unknown) =>
       deps.log.debug({ err }, 'failed to remove the table of the other proxy mode'),
     ),
   );
