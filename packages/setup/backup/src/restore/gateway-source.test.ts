@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { gatewaySource, type Persisted } from '@flotilla/api';
 import { recordingReporter, shopObject } from '../testing/fixtures.ts';
+import { copyOf } from './copy/objects.ts';
 import { tellsGatewaySource, withSavedGatewaySource } from './gateway-source.ts';
 
 const { annotation, since } = gatewaySource;
@@ -30,4 +31,10 @@ test("a restored site sees the gateway's address that it saw before", () => {
   assert.deepEqual(keepingOld(gateway), ['old', 'new'], 'from a backup of 0.10');
   assert.deepEqual(keepingOld(gateway, upgrade), ['old']);
   assert.deepEqual(keepingOld(), [], 'from a cluster without a gateway');
+});
+
+test('a copy keeps that address', () => {
+  const saved = { ...service('old', '2026', { [annotation]: 'node' }), spec: {} };
+  const copy = copyOf(saved, { original: 'shop', copy: 'staging' }, new Set(), assert.fail);
+  assert.equal(copy.metadata.annotations?.[annotation], 'node');
 });

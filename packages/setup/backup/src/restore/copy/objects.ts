@@ -4,6 +4,7 @@ import {
   composeNames,
   confineUsersLabel,
   gatewaySharing,
+  gatewaySource,
   isRecord,
   linkNames,
   type Persisted,
@@ -160,7 +161,13 @@ function internalService(service: Persisted & Service): Persisted {
   };
 
   // Load balancers and DNS controllers take addresses and hostnames from annotations of their own.
-  const kept = [applicationAnnotation, lastAppliedAnnotation, composeNames.allPortsAnnotation, composeNames.aliasesAnnotation];
+  const kept = [
+    applicationAnnotation,
+    lastAppliedAnnotation,
+    composeNames.allPortsAnnotation,
+    composeNames.aliasesAnnotation,
+    gatewaySource.annotation,
+  ];
   const isOfTool = (key: string) => kept.includes(key) || key.startsWith('meta.helm.sh/');
   const annotations = Object.fromEntries(Object.entries(metadata.annotations ?? {}).filter(([key]) => isOfTool(key)));
   const copy = { ...omit(service, ['status']), metadata: { ...metadata, annotations }, spec: internal };
