@@ -8,7 +8,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { type EndpointSlice, invalid, type ResourceType, resourceTypes, statusErrors } from '@flotilla/api';
+import { type EndpointSlice, gatewaySource, invalid, type ResourceType, resourceTypes, statusErrors } from '@flotilla/api';
 import { ManualClock, silentLogger } from '@flotilla/base';
 import { FakeCluster } from '@flotilla/client/testing';
 import { until } from '@flotilla/testing';
@@ -79,6 +79,8 @@ test("disabling add-ons deletes their objects, except those that a user's replac
 
   await applyAddons(client, cluster, pki);
   await applyAddons(client, { ...cluster, disabledAddons: addonNames }, pki);
+  // If it were created again, running sites would see another address.
+  await client.resource(resourceTypes.configMaps).get(gatewaySource.since.name, { namespace: 'kube-system' });
   assert.deepEqual(await existing(), ['Service/kube-dns', 'APIService/v1beta1.metrics.k8s.io']);
   assert.equal((await client.resource(apiServices).get('v1beta1.metrics.k8s.io')).spec.service?.name, 'adapter');
 });
