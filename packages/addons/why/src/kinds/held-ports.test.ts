@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Persisted, Service } from '@flotilla/api';
+import { nodeLoadBalancer } from '@flotilla/client';
 import { ago, make, viewOf } from '../testing/objects.ts';
 import { analyseService } from './service.ts';
 
@@ -30,4 +31,16 @@ test("the Service's own pod may hold the port on the host's network", () => {
     make('Pod', 'git', { spec: { nodeName: 'a', hostNetwork, containers: [] } }, { labels: { app: 'git' } });
   assert.equal(causeWith(event(held('a')), pod(true)), '');
   assert.notEqual(causeWith(event(held('a')), pod(false)), '');
+});
+
+test('the fix says how to disable the gateway only if that has the port', () => {
+  const fixFor = (holder: string) => {
+    const message = `port 443/TCP is used by Service ${holder}; free the port or choose another one`;
+    const status = { conditions: [{ type: nodeLoadBalancer.condition, reason: 'PortConflict', message }] };
+    const service = make('Service', 'caddy', { spec: { type: 'LoadBalancer', ports: [{ port: 443 }] }, status });
+    const { findings } = analyseService(viewOf([]), service as Persisted<Service>);
+    return findings.find(({ reason }) => reason === 'NoLoadBalancer')?.fix.text ?? '';
+  };
+  assert.match(fixFor('kube-system/gateway'), /disabledAddons=\[gateway\]/);
+  assert.match(fixFor('blog/proxy'), /^Choose another port/);
 });

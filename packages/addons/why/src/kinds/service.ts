@@ -309,7 +309,9 @@ function noAddress(view: View, service: Persisted<Service>): readonly Finding[] 
         reason: 'NoLoadBalancer',
         cause: `A port of Service ${metadata.name} is already in use on the nodes`,
         evidence: [verdict.message],
-        fix: 'Choose another port, or share ports 80 and 443 through an Ingress.',
+        fix: /Service kube-system\/gateway[,;]/.test(verdict.message ?? '')
+          ? `Publish the site through an Ingress, or choose another port. To free the gateway's ports instead, which ends all its sites, run "flotilla change settings --set 'disabledAddons=[gateway]'" on a control plane.`
+          : 'Choose another port, or share ports 80 and 443 through an Ingress.',
       }),
     ];
   if (spec.type !== 'LoadBalancer' || (status?.loadBalancer?.ingress ?? []).length > 0) return [];
