@@ -134,7 +134,8 @@ const directoryLayers = {
   proxy: [
     ['kernel-table', 'plan'],
     ['policies', 'probes', 'routes', 'service-health'],
-    ['dataplane', 'gateway-source', 'wireguard'],
+    ['gateway-source'],
+    ['dataplane', 'wireguard'],
     ['host'],
     ['avoidance'],
     ['wiring'],
