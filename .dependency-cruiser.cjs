@@ -134,6 +134,7 @@ const directoryLayers = {
   proxy: [
     ['kernel-table', 'plan'],
     ['policies', 'probes', 'routes', 'service-health'],
+    ['gateway-source'],
     ['dataplane', 'wireguard'],
     ['host'],
     ['avoidance'],

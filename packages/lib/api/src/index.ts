@@ -110,6 +110,7 @@ export { expectedMembersAnnotation, expectedMembersOf } from './conventions/expe
 export { gatewayIdentity } from './conventions/gateway-identity.ts';
 export { gatewaySettings, rejectedVersionSuffix } from './conventions/gateway-settings.ts';
 export { gatewaySharing, listsNamespace } from './conventions/gateway-sharing.ts';
+export { defaultGatewaySource, gatewaySource } from './conventions/gateway-source.ts';
 export {
   digestNameOf,
   findLoadedImage,
@@ -284,8 +285,9 @@ export { declarableFeatures, featuresToRun, featuresToUpdate, undeclaredFeatures
 export { needsHealthCheck, needsNodePorts } from './kinds/core/service-traffic.ts';
 export { mandatoryFlowSchemas, mandatoryPriorityLevels } from './kinds/flowcontrol/mandatory.ts';
 export { definitionOf, definitionOfKind, definitions, kinds } from './kinds/kinds.ts';
+export { addressOfHost, hostOfAddress } from './kinds/networking/address-hosts.ts';
 export { allowsNamespace, gatewayControllerName, ingressClassOf } from './kinds/networking/gateway-selection.ts';
-export { ingressUrls } from './kinds/networking/ingress-urls.ts';
+export { ingressPorts, ingressUrls, servingAddresses, urlRequirement } from './kinds/networking/ingress-urls.ts';
 export { type ResourceNames, type ResourceType, resourceTypes } from './kinds/resource-types.ts';
 export { systemPriorityClasses } from './kinds/scheduling/priority-class.ts';
 export { classAnnotation, storageClassOf } from './kinds/storage/class-name.ts';

@@ -82,6 +82,7 @@ export function translated(services: Readonly<Record<string, object>>, setting: 
     peers: [],
     uses: {},
     userId,
+    nowMs: Date.now(),
     newVersion: () => randomUUID().replaceAll('-', ''),
     directory: '/home/me/shop',
     text: JSON.stringify(services),
@@ -100,6 +101,7 @@ export function translated(services: Readonly<Record<string, object>>, setting: 
       ]),
     ),
     issuesCertificates: true,
+    gatewayPorts: [],
     ...facts,
   });
   const names = translation.objects.map(({ kind, metadata }) => `${kind}/${metadata.name}`);
