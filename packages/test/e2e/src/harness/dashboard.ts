@@ -1,6 +1,7 @@
 import { afterAllFiles, feature, type Requirement } from '@flotilla/testing';
-import type { Browser, Locator, Page } from 'playwright-core';
+import type { Browser, Page } from 'playwright-core';
 import { findBrowser, startBrowser } from './browser.ts';
+import { BrowserUser } from './browser-user.ts';
 import { TestCluster } from './cluster.ts';
 import { recentKubectl } from './requirements.ts';
 import { sharedCluster } from './shared-cluster.ts';
@@ -30,18 +31,13 @@ export function useDashboardCluster(): NonNullable<typeof shared> {
 }
 
 /** A person at the dashboard, with a browser profile of their own. */
-export class Visitor {
+export class Visitor extends BrowserUser {
   /** Its kubeconfig selects the visitor's namespace. */
   readonly cluster: TestCluster;
-  readonly page: Page;
-  /** The page's uncaught errors. */
-  readonly errors: string[] = [];
 
   private constructor(cluster: TestCluster, page: Page) {
+    super(page);
     this.cluster = cluster;
-    this.page = page;
-    page.setDefaultTimeout(30_000);
-    page.on('pageerror', ({ message }) => this.errors.push(message));
   }
 
   /** The administrator, with a new namespace. */
@@ -68,32 +64,6 @@ export class Visitor {
     await this.page.goto(new URL(path, /^Dashboard +(\S+)$/m.exec(this.cluster.upOutput)?.[1]).href);
   }
 
-  button(name: string): Locator {
-    return this.page.getByRole('button', { name, exact: true });
-  }
-
-  link(name: string): Locator {
-    return this.page.getByRole('link', { name, exact: true });
-  }
-
-  async sees(text: string | RegExp): Promise<void> {
-    await this.page.getByText(text).first().waitFor();
-  }
-
-  /** Types over a field's content. */
-  async type(field: Locator, text: string): Promise<void> {
-    await field.click();
-    await this.page.keyboard.press('Control+a');
-    await this.page.keyboard.type(text);
-  }
-
-  /** Holds back the next matching request until the returned function is called. */
-  async delay(url: RegExp): Promise<() => void> {
-    const { promise, resolve } = Promise.withResolvers<void>();
-    await this.page.route(url, (route) => promise.then(() => route.continue()), { times: 1 });
-    return resolve;
-  }
-
   /** Starts a pod with one container for each shell script. */
   runPod(name: string, scripts: Readonly<Record<string, string>>, metadata: object = {}): Promise<string> {
     const containers = Object.entries(scripts).map(([name, script]) => ({
@@ -108,9 +78,5 @@ export class Visitor {
       spec: { terminationGracePeriodSeconds: 0, containers },
     };
     return this.cluster.kubectl(['create', '-f', '-'], { stdin: JSON.stringify(pod) });
-  }
-
-  async leave(): Promise<void> {
-    await this.page.context().close();
   }
 }
