@@ -2,14 +2,17 @@ import { setMaxListeners } from 'node:events';
 import { hasReason, type KubernetesObject, StatusError } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { type ApiClient, discoverAggregated, type ResourceClient, type ServedResource } from '@flotilla/client';
-import { kindsListedAtOnce } from './limits.ts';
+import { listPace, watchPace } from './limits.ts';
 import { ChangeLog, type ObjectChange } from './object-changes.ts';
+import { paced } from './paced.ts';
 
 export interface Period {
   /** The store revision at its start. It ends now. */
   readonly revision: number;
   /** Undefined for the whole cluster. */
   readonly namespace: string | undefined;
+  /** One kind, as `GROUP/PLURAL`. By default, all. */
+  readonly resource?: string | undefined;
 }
 
 /** The changes of one kind, or why they are unknown. */
@@ -32,33 +35,31 @@ export async function changesIn(client: ApiClient, period: Period, signal: Abort
   const { resources, failed } = await discoverAggregated(client, signal);
   const compared = resources
     .filter(({ group, plural, verbs }) => verbs.includes('watch') && !ignored.includes(`${group}/${plural}`))
+    .filter(({ group, plural }) => period.resource === undefined || period.resource === `${group}/${plural}`)
     .filter(({ namespaced }) => namespaced || period.namespace === undefined);
 
   const kinds = await changesOfKinds(client, compared, period, signal);
   return { kinds: kinds.filter(({ changes, gap }) => changes.length > 0 || gap !== undefined), unavailable: [...failed.keys()] };
 }
 
-/** Each watch takes a second and holds little, so all run at once. Lists may be large, so only a few do. */
+/** Watches each kind for its writes, and then lists the earlier state of those that had any. */
 export async function changesOfKinds(
   client: ApiClient,
   resources: readonly ServedResource[],
   period: Period,
   signal: AbortSignal,
 ): Promise<readonly (KindChanges & { readonly resource: ServedResource })[]> {
-  const kinds = resources.map((resource) => ({ resource, objects: client.resource(resource) }));
-  const watched = await Promise.all(
-    kinds.map(async (kind) => ({ ...kind, writes: await writesOf(kind.objects, period, signal).catch(gapOf) })),
-  );
+  const context = { clock: client.clock, signal };
+  const watched = await paced(resources, (resource) => writesOf(client.resource(resource), period, signal), watchPace, context);
+  const kinds = resources.map((resource, index) => ({ resource, writes: watched[index] }));
 
-  const found: (KindChanges & { readonly resource: ServedResource })[] = [];
-  for (let first = 0; first < watched.length; first += kindsListedAtOnce) {
-    const batch = watched.slice(first, first + kindsListedAtOnce).map(async ({ resource, objects, writes }) => {
-      if (writes !== undefined && 'changes' in writes) return { resource, ...writes };
-      return { resource, ...(await compare(objects, writes, period, signal).catch(gapOf)) };
-    });
-    found.push(...(await Promise.all(batch)));
-  }
-  return found;
+  const compareKind = async ({ resource, writes }: (typeof kinds)[number]) =>
+    writes?.status === 'fulfilled' ? compare(client.resource(resource), writes.value, period, signal) : gapOf(writes?.reason);
+  const compared = await paced(kinds, compareKind, listPace, context);
+  return resources.map((resource, index) => {
+    const result = compared[index];
+    return { resource, ...(result?.status === 'fulfilled' ? result.value : gapOf(result?.reason)) };
+  });
 }
 
 function gapOf(error: unknown): KindChanges {

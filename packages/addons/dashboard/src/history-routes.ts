@@ -2,19 +2,24 @@ import { jsonText } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { closeSignal } from '@flotilla/http/server';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { estimateTimes } from './change-times.ts';
 import { changesIn } from './changes.ts';
-import { momentAt } from './revisions.ts';
+import { momentAt, timeOfRevision } from './revisions.ts';
 
 interface PastRequest {
-  Querystring: { at: number; namespace?: string };
+  Querystring: { at: number; namespace?: string; resource?: string };
 }
 
 export const namespaceSchema = { type: 'string', pattern: '^[a-z0-9-]{1,63}$' } as const;
 const schema = {
-  querystring: { type: 'object', required: ['at'], properties: { at: { type: 'integer' }, namespace: namespaceSchema } },
+  querystring: {
+    type: 'object',
+    required: ['at'],
+    properties: { at: { type: 'integer' }, namespace: namespaceSchema, resource: { type: 'string' } },
+  },
 };
 
-/** @param client the dashboard's own, which only finds the revision of a time */
+/** @param client the dashboard's own, which only relates revisions and times */
 export function historyRoutes(app: FastifyInstance, client: ApiClient, user: (request: FastifyRequest) => ApiClient): void {
   const momentOf = async (request: FastifyRequest<PastRequest>) => {
     await user(request).request({ method: 'GET', path: '/api' }); // checks the token
@@ -24,9 +29,15 @@ export function historyRoutes(app: FastifyInstance, client: ApiClient, user: (re
   app.get<PastRequest>('/history/revision', { schema }, momentOf);
   app.get<PastRequest>('/history/changes', { schema }, async (request, reply) => {
     const since = await momentOf(request);
-    const period = { revision: since.revision, namespace: request.query.namespace };
-    const changes = await changesIn(user(request), period, closeSignal(reply));
+    const { namespace, resource } = request.query;
+    const found = await changesIn(user(request), { revision: since.revision, namespace, resource }, closeSignal(reply));
+    const all = found.kinds.flatMap(({ changes }) => changes);
+    const times = await estimateTimes(all, since.atMs, (revision) => timeOfRevision(client, revision));
+    const kinds = found.kinds.map((kind) => ({
+      ...kind,
+      changes: kind.changes.map((one) => ({ ...one, atMs: times.get(one) })),
+    }));
     // An object may hold integers that `JSON.stringify` refuses.
-    return reply.type('application/json').send(jsonText({ since, ...changes }));
+    return reply.type('application/json').send(jsonText({ since, ...found, kinds }));
   });
 }

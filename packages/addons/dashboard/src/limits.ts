@@ -2,8 +2,10 @@
 export const apiClientsMax = 100;
 /** How many namespaces are checked at a time for a user's access. */
 export const accessReviewsAtOnce = 20;
-/** How many kinds a request for changes lists at a time. Each list is held whole. */
-export const kindsListedAtOnce = 4;
+/** How a request for changes watches its kinds. Each watch takes at least a second, and may replay the store's history. */
+export const watchPace = { atOnce: { min: 4, first: 8, max: 32 }, slowMs: 2_000 } as const;
+/** How it lists them. Each list is held whole. */
+export const listPace = { atOnce: { min: 1, first: 4, max: 4 }, slowMs: 2_000 } as const;
 /** After this long, a store member is shown as unreachable. */
 export const memberTimeoutMs = 800;
 /** The limit for JSON request bodies. The largest is a sign-in code or token of a few kilobytes. */

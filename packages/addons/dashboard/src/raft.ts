@@ -41,7 +41,7 @@ async function readMember(entry: string): Promise<RaftMember> {
   const member = { ...(name !== undefined && { name }), address: new URL(url).host };
   try {
     const answer = await fetch(`${url}/metrics`, { signal: AbortSignal.timeout(memberTimeoutMs) });
-    return { ...member, state: stateOf(await answer.text()) };
+    return answer.ok ? { ...member, state: stateOf(await answer.text()) } : member;
   } catch {
     // The page shows the member as unreachable.
     return member;

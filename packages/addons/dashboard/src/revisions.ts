@@ -41,25 +41,28 @@ export async function revisionBefore(
 }
 
 /**
- * Estimates each revision's time from the latest Lease renewal; a cluster always renews some Lease.
+ * Estimates a revision's time from the latest Lease renewal; a cluster always renews some Lease.
  * @param client the dashboard's own, because few users may read those Leases
+ * @returns undefined if the revision is compacted, or precedes the first Lease
  * @throws StatusError
  */
-export async function momentAt(client: ApiClient, momentMs: number): Promise<Moment> {
-  const leases = client.resource(resourceTypes.leases);
-  const timeOf = async (revision: number) => {
-    try {
-      const { items } = await leases.list({ resourceVersion: String(revision), resourceVersionMatch: 'Exact' });
-      const times = items
-        .filter(({ metadata }) => clockNamespaces.includes(metadata.namespace ?? ''))
-        .flatMap(({ spec }) => (spec?.renewTime ? [Date.parse(spec.renewTime)] : []));
-      return times.length === 0 ? undefined : Math.max(...times);
-    } catch (error) {
-      if (error instanceof StatusError && [400, 410].includes(error.code)) return undefined;
-      throw error;
-    }
-  };
+export async function timeOfRevision(client: ApiClient, revision: number): Promise<number | undefined> {
+  try {
+    const leases = client.resource(resourceTypes.leases);
+    const { items } = await leases.list({ resourceVersion: String(revision), resourceVersionMatch: 'Exact' });
+    const times = items
+      .filter(({ metadata }) => clockNamespaces.includes(metadata.namespace ?? ''))
+      .flatMap(({ spec }) => (spec?.renewTime ? [Date.parse(spec.renewTime)] : []));
+    return times.length === 0 ? undefined : Math.max(...times);
+  } catch (error) {
+    if (error instanceof StatusError && [400, 410].includes(error.code)) return undefined;
+    throw error;
+  }
+}
 
-  const revision = Number((await leases.list({ limit: 1 })).metadata.resourceVersion);
-  return revisionBefore(momentMs, { revision, atMs: client.clock.wallMs() }, timeOf);
+/** @throws StatusError */
+export async function momentAt(client: ApiClient, momentMs: number): Promise<Moment> {
+  const { metadata } = await client.resource(resourceTypes.leases).list({ limit: 1 });
+  const newest = { revision: Number(metadata.resourceVersion), atMs: client.clock.wallMs() };
+  return revisionBefore(momentMs, newest, (revision) => timeOfRevision(client, revision));
 }

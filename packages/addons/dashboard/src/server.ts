@@ -1,7 +1,7 @@
 import { createServer } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import { StatusError, statusErrors } from '@flotilla/api';
-import { errorMessage, type Logger } from '@flotilla/base';
+import { errorMessage, hasCode, type Logger } from '@flotilla/base';
 import { ConnectionError } from '@flotilla/client';
 import { createApp, rejectionCode, upgradeOf } from '@flotilla/http/server';
 import { explainPlainHttp, listen, type ReloadingTls } from '@flotilla/process';
@@ -47,7 +47,11 @@ export async function serveDashboard(options: ServerOptions): Promise<() => Prom
       if (upgradeOf(raw) !== undefined && !apiProxyRoutes.includes(routeOptions.url ?? ''))
         throw statusErrors.badRequest('this path cannot be upgraded');
     },
-    onError(error, { url }, reply) {
+    onError(error, { url, headers }, reply) {
+      // A browser that opens a malformed URL gets the dashboard, which says that it has no such page.
+      if (hasCode(error, 'FST_ERR_BAD_URL') && headers.accept?.includes('text/html'))
+        return void page.send('/index.html', headers, reply.code(400));
+
       const expected = statusErrorOf(error);
       if (expected === undefined) log.warn({ err: error, url }, 'request failed');
       const { status } = expected ?? statusErrors.internalError('internal error in the dashboard; see its log');
