@@ -2,8 +2,8 @@ import { render } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { loadResources, resourceOf, resources } from './api/resources.ts';
 import { loadScope, scope } from './api/scope.ts';
-import { isRefused, signOut, token } from './api/session.ts';
-import { isDenied, usePoll } from './api/use-poll.ts';
+import { signOut, token } from './api/session.ts';
+import { isDenied, useLoad, usePoll } from './api/use-poll.ts';
 import { Applications } from './applications/application-list.tsx';
 import { LabView } from './cluster/lab-view.tsx';
 import { Overview } from './cluster/overview.tsx';
@@ -14,11 +14,13 @@ import { PastObject } from './history/past-object.tsx';
 import { ObjectView } from './objects/object-view.tsx';
 import { OpenPort } from './objects/pod-ports.tsx';
 import { ignoreSecondClick } from './shell/double-click.ts';
+import { useReloadForCode } from './shell/lost-code.ts';
 import { namespaceQuery } from './shell/namespace-picker.tsx';
 import { Navigation } from './shell/navigation.tsx';
-import { currentUrl, Link } from './shell/routing.tsx';
+import { currentUrl, Link, pathParts } from './shell/routing.tsx';
 import { Search } from './shell/search.tsx';
 import { SessionNotice, SignIn } from './shell/sign-in.tsx';
+import { StaleBanner } from './shell/stale-banner.tsx';
 import { theme, themes } from './shell/theme.ts';
 import { UnsavedEdits } from './shell/unsaved-edits.tsx';
 import { ListView } from './tables/list-view.tsx';
@@ -28,17 +30,14 @@ const connectionEveryMs = 5_000;
 
 function App() {
   const isSignedIn = token.value !== undefined && !currentUrl.value.pathname.startsWith('/login/');
-  const [error, setError] = useState<string>();
   const heartbeat = usePoll(isSignedIn ? '/k8s/version' : undefined, connectionEveryMs);
   const isConnected = heartbeat.error === undefined || isDenied(heartbeat.error);
 
-  useEffect(() => {
-    if (isSignedIn && isConnected)
-      Promise.all([loadResources(), loadScope()]).then(
-        () => setError(undefined),
-        (failure: Error) => setError(failure.message),
-      );
-  }, [isSignedIn, isConnected]);
+  useReloadForCode(isConnected);
+
+  const session = isSignedIn ? 'session' : undefined;
+  const discovery = useLoad(session, loadResources, Infinity, isConnected);
+  const scoping = useLoad(session, loadScope, Infinity, isConnected);
 
   const [isMenuOpen, setMenuOpen] = useState(false);
   useEffect(() => setMenuOpen(false), [currentUrl.value.pathname]);
@@ -62,13 +61,9 @@ function App() {
       <Navigation isOpen={isMenuOpen} />
       <main id="main">
         <SessionNotice />
-        {!isConnected && !isRefused.value && (
-          <p class="banner" role="alert">
-            Disconnected from the cluster. The data shown may be out of date. Reconnecting…
-          </p>
-        )}
+        <StaleBanner isConnected={isConnected} />
         <UnsavedEdits />
-        {error === undefined ? <View /> : <p class="problem">{error}</p>}
+        <View error={discovery.error ?? scoping.error} />
       </main>
     </>
   );
@@ -91,9 +86,17 @@ function ThemeChoice() {
   );
 }
 
-function View() {
-  const [, view, group = '', , plural = '', namespace, name = ''] = currentUrl.value.pathname.split('/').map(decodeURIComponent);
-  if (resources.value.length === 0 || scope.value === undefined) return <p class="quiet">Loading…</p>;
+/** @param error why the kinds or the user's namespaces are not loaded. Those of an earlier visit do as well. */
+function View({ error }: { readonly error: Error | undefined }) {
+  const parts = pathParts();
+  if (parts === undefined) return <p class="problem">Page not found.</p>;
+  const [view, group = '', , plural = '', namespace, name = ''] = parts;
+  if (resources.value.length === 0 || scope.value === undefined)
+    return error === undefined ? (
+      <p class="quiet">Loading…</p>
+    ) : (
+      <p class="problem">{`Cannot load the cluster, retrying: ${error.message}`}</p>
+    );
   if (view === '') return <Overview />;
   if (view === 'create') return <CreateView />;
   if (view === 'applications') return <Applications />;
@@ -104,9 +107,9 @@ function View() {
   const resource = resourceOf(group === 'core' ? '' : group, plural);
   if (resource === undefined)
     return <p class="problem">{plural === '' ? 'Page not found.' : `The API has no resource type "${plural}".`}</p>;
-  if (view === 'list') return <ListView key={plural} resource={resource} />;
+  if (view === 'list') return <ListView key={`${group}/${plural}`} resource={resource} />;
   const object = { resource, name, namespace: namespace === '-' ? undefined : namespace };
-  const key = `${plural}/${namespace}/${name}`;
+  const key = `${group}/${plural}/${namespace}/${name}`;
   const atMs = selectedTime();
   return atMs === undefined ? <ObjectView key={key} {...object} /> : <PastObject key={key} {...object} atMs={atMs} />;
 }

@@ -77,3 +77,4 @@ opened.onclose = async () => {
 terminal.onData((text) => send(channel.stdin, text));
 terminal.onResize(({ cols, rows }) => send(channel.resize, JSON.stringify({ Width: cols, Height: rows })));
 addEventListener('resize', fit);
+addEventListener('focus', () => terminal.focus());

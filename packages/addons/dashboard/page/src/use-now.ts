@@ -1,4 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
+import { clusterNowMs } from './api/cluster-clock.ts';
 
 /**
  * Renders the component again at an interval, while the tab is visible.
@@ -13,8 +14,8 @@ export function useTick(everyMs: number): number {
   return tick;
 }
 
-/** The current time, for a component that shows ages. */
+/** The cluster's current time, for a component that shows ages. */
 export function useNowMs(): number {
   useTick(1_000);
-  return Date.now();
+  return clusterNowMs();
 }

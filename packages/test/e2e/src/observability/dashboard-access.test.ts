@@ -187,7 +187,7 @@ test(
     await user.runPod('two', { crashing: 'exit 3', app: 'sleep 3600' }, { annotations });
     await kubectl('wait', '--for=jsonpath={.status.containerStatuses[?(@.name=="app")].ready}=true', 'pod/two');
     await user.open('/object/core/v1/pods/access/two?tab=terminal');
-    const screen = page.frameLocator('iframe').locator('.xterm-rows');
+    const screen = page.frameLocator('iframe:visible').locator('.xterm-rows');
     await screen.getByText('#').first().waitFor();
     await page.keyboard.type('exit\n');
     await screen.getByText('The shell has ended').waitFor();

@@ -6,6 +6,7 @@ import { eventually, fileRequires, releaseRun, requires } from '@flotilla/testin
 import type { Page } from 'playwright-core';
 import { assertAccessible } from '../harness/accessibility.ts';
 import { dashboardRequirements, desktop, phone, Visitor } from '../harness/dashboard.ts';
+import { toolsImage } from '../harness/tools-image.ts';
 
 const { after, before, test } = fileRequires(...dashboardRequirements);
 
@@ -60,10 +61,11 @@ test("History hides a Secret's values, and shows nothing under a time to which i
   await user.sees(btoa('hunter2'));
 
   const slider = page.getByLabel('Point in time');
-  await page.route(/history\/revision/, (route) => route.fulfill({ status: 503, body: 'no answer' }), { times: 1 });
+  await page.route(/history\/revision/, (route) => route.fulfill({ status: 503, body: 'no answer' }));
   await slider.press('ArrowLeft');
   await user.sees('no answer');
   assert.equal(await page.getByLabel('Earlier version').count(), 0);
+  await page.unroute(/history\/revision/);
 
   await slider.press('Home');
   await user.sees('This is the oldest time that the cluster keeps');
@@ -229,4 +231,44 @@ test("on a phone, the top bar's buttons share one line", requires(releaseRun), a
   await user.button('Menu').waitFor();
   const [first, last] = await Promise.all(['Menu', 'Sign out'].map((name) => user.button(name).boundingBox()));
   assert.equal(last?.y, first?.y);
+});
+
+test('a shell outlasts a visit to another tab and to another container', requires(releaseRun), async () => {
+  await user.runPod('shell', { app: 'sleep 3600', side: 'sleep 3600' });
+  await kubectl('wait', '--for=condition=Ready', 'pod/shell');
+  await user.open('/object/core/v1/pods/claims/shell?tab=terminal');
+  const screenOf = (name: string) => page.frameLocator(`iframe[title="Terminal in ${name}"]`).locator('.xterm-rows');
+  await screenOf('app').getByText('#').first().waitFor();
+  await page.keyboard.type('kept=$((6*7)); echo set-$kept; sleep 888\n');
+  await screenOf('app').getByText('set-42').waitFor();
+
+  await page.getByLabel('Container', { exact: true }).selectOption('side');
+  await screenOf('side').getByText('#').first().waitFor();
+  await user.button('Reconnect').click();
+  await page.getByLabel('Container', { exact: true }).selectOption('app');
+  await user.link('Logs').click();
+  await page.getByRole('log').waitFor();
+  assert.equal(await page.locator('iframe:visible').count(), 0);
+
+  await user.link('Terminal').click();
+  await page.frameLocator('iframe:visible').locator('textarea:focus').waitFor({ state: 'attached' });
+  await page.keyboard.press('Control+c');
+  await screenOf('app').getByText('^C').waitFor();
+  await page.keyboard.type('echo still-$kept\n');
+  await screenOf('app').getByText('still-42').waitFor();
+});
+
+test('the map draws a pod whose ConfigMap volume is missing as failing, until that exists', requires(releaseRun), async () => {
+  const mount = { name: 'settings', mountPath: '/settings' };
+  const spec = {
+    terminationGracePeriodSeconds: 0,
+    containers: [{ name: 'app', image: toolsImage, command: ['sleep', '3600'], volumeMounts: [mount] }],
+    volumes: [{ name: 'settings', configMap: { name: 'late' } }],
+  };
+  const stdin = JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'unmounted' }, spec });
+  await user.cluster.kubectl(['create', '-f', '-'], { stdin });
+  await user.open('/');
+  await page.locator('.pod.failing[title^="Pod claims/unmounted"]').waitFor();
+  await kubectl('create', 'configmap', 'late');
+  await page.locator('.pod.running[title^="Pod claims/unmounted"]').waitFor();
 });

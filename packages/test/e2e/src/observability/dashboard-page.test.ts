@@ -1,16 +1,441 @@
 // @test tier=all cluster=small
 
+// What the dashboard shows stays true when requests fail, the API is slow, and others change the cluster.
 import assert from 'node:assert/strict';
-import { fileRequires } from '@flotilla/testing';
+import type { TestContext } from 'node:test';
+import type { KubernetesObject } from '@flotilla/api';
+import { eventually, fileRequires, releaseRun, requires } from '@flotilla/testing';
+import type { WebSocketRoute } from 'playwright-core';
+import { assertAccessible } from '../harness/accessibility.ts';
 import { chromium, SimulatedVisitor } from '../harness/simulated-dashboard.ts';
 
 const { test } = fileRequires(chromium);
+const slow = requires(releaseRun);
 
-test('a list shows what another client creates', async () => {
-  const user = await SimulatedVisitor.signedIn('live');
-  await user.open('/list/core/v1/configmaps?ns=live');
-  await user.apply({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'prices' } });
-  await user.link('prices').waitFor();
-  await user.leave();
-  assert.deepEqual(user.errors, []);
+async function visitor(t: TestContext, namespace: string): Promise<SimulatedVisitor> {
+  const user = await SimulatedVisitor.signedIn(namespace);
+  t.after(async () => {
+    await user.leave();
+    assert.deepEqual(user.errors, []);
+  });
+  return user;
+}
+
+const configMap = (name: string, level = '1') => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data: { level } });
+
+function deployment(image: string, spec: object = {}) {
+  const labels = { app: 'web' };
+  const template = { metadata: { labels }, spec: { containers: [{ name: 'web', image }] } };
+  return {
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    metadata: { name: 'web' },
+    spec: { selector: { matchLabels: labels }, template, ...spec },
+  };
+}
+
+/** A request of another client. A path without a leading slash is in the core group and the user's namespace. */
+// biome-ignore lint/suspicious/noExplicitAny: the fields depend on the path
+function send({ dashboard, namespace }: SimulatedVisitor, method: 'GET' | 'DELETE', path: string): Promise<any> {
+  return dashboard.client.request({ method, path: path.startsWith('/') ? path : `/api/v1/namespaces/${namespace}/${path}` });
+}
+
+/** Counts the page's matching requests from now on. */
+function requestsOf({ page }: SimulatedVisitor, url: RegExp): { count: number } {
+  const requests = { count: 0 };
+  page.on('request', (request) => {
+    if (url.test(request.url())) requests.count++;
+  });
+  return requests;
+}
+
+/** Skips the browser's time until a retry has brought the text. */
+function seesAfterRetry({ page }: SimulatedVisitor, text: string | RegExp): Promise<unknown> {
+  return eventually(`the page shows ${text}`, async () => {
+    await page.clock.fastForward(16_000);
+    await page.getByText(text).first().waitFor({ timeout: 500 });
+  });
+}
+
+async function dryRun(user: SimulatedVisitor, ...documents: readonly (object | string)[]): Promise<readonly string[]> {
+  const text = documents.map((one) => (typeof one === 'string' ? one : JSON.stringify(one))).join('\n---\n');
+  await user.page.getByLabel('The object as YAML').fill(text);
+  await user.button('Dry run').click();
+  const results = user.page.getByLabel('Results').locator('p');
+  await results.first().waitFor();
+  return results.allTextContents();
+}
+
+test('a page recovers when its first requests fail', async (t) => {
+  const user = await visitor(t, 'first');
+  await user.apply(configMap('prices', 'loaded'));
+  const recover = await user.fail(/\/scope$/);
+  for (const url of [/\/k8s\/apis$/, /configmaps\/prices$/, /\/events\?/]) await user.fail(url, 1);
+  await user.open('/object/core/v1/configmaps/first/prices');
+  await user.sees('Cannot load the cluster, retrying: the API server is busy');
+  await recover();
+  await seesAfterRetry(user, 'Metadata');
+  assert.equal(await user.page.locator('.problem').count(), 0);
+});
+
+test('a slow response is awaited, and the one before it shows its age', async (t) => {
+  const user = await visitor(t, 'late');
+  const report = (summary: string) => ({ json: { summary, findings: [], skipped: [] } });
+  await user.page.route(/\/findings\//, (route) => route.fulfill(report('first answer')));
+  await user.apply(deployment('web:1', { replicas: 0 }));
+  await user.open('/object/apps/v1/deployments/late/web');
+  await user.sees('first answer');
+
+  const late = Promise.withResolvers<void>();
+  await user.page.route(/\/findings\//, (route) => late.promise.then(() => route.fulfill(report('late answer'))));
+  const requests = requestsOf(user, /\/findings\//);
+  await user.page.clock.fastForward(4_000);
+  await eventually('it asks again', () => requests.count > 0);
+  await user.page.clock.fastForward(40_000);
+  await user.sees(/The data shown is up to [4-9]\ds old/);
+
+  // Not even a change of the object starts another request.
+  await user.apply({ ...deployment('web:1', { replicas: 0 }), metadata: { name: 'web', labels: { changed: 'yes' } } });
+  await user.sees('changed=yes');
+  assert.equal(requests.count, 1);
+  late.resolve();
+  await user.sees('late answer');
+  await user.page.locator('.banner').waitFor({ state: 'detached' });
+});
+
+test('a read whose connection is dead is repeated', slow, async (t) => {
+  const user = await visitor(t, 'dead');
+  await user.apply(configMap('prices'));
+  await user.delay(/\/k8s\/.*configmaps\?/);
+  await user.open('/list/core/v1/configmaps?ns=dead');
+  await user.page.getByRole('status').getByText('Loading…').waitFor();
+  await seesAfterRetry(user, 'prices');
+});
+
+test('a list whose watch fails shows its age, and catches up', slow, async (t) => {
+  const user = await visitor(t, 'unwatched');
+  const watch = Promise.withResolvers<WebSocketRoute>();
+  let isDown = false;
+  await user.page.routeWebSocket(/configmaps/, (route) => (isDown ? route.close() : watch.resolve(route)));
+  await user.open('/list/core/v1/configmaps?ns=unwatched');
+  const route = await watch.promise;
+  isDown = true;
+  await route.close();
+  await user.sees(/The data shown is up to \d+s old/);
+  await assertAccessible(user.page);
+
+  await user.apply(configMap('prices'));
+  await seesAfterRetry(user, 'prices');
+});
+
+test('a page whose code fails to load reloads', slow, async (t) => {
+  const user = await visitor(t, 'code');
+  await user.apply(configMap('prices'));
+  await user.open('/object/core/v1/configmaps/code/prices');
+  await user.sees('Metadata');
+  const recover = await user.fail(/\.js$/);
+  await user.link('YAML').click();
+  await user.sees('A part of the dashboard failed to load');
+  await recover();
+  await user.sees('kind: ConfigMap');
+});
+
+test('Enter opens the row or the search result that was chosen, after another has appeared before it', async (t) => {
+  const user = await visitor(t, 'keys');
+  const { page } = user;
+  await user.apply(configMap('b-prices'), configMap('c-prices'));
+  await user.open('/list/core/v1/configmaps?ns=keys');
+  await user.link('b-prices').waitFor();
+  await page.locator('.rows').press('j');
+  await user.apply(configMap('a-prices'));
+  await user.link('a-prices').waitFor();
+  await page.keyboard.press('Enter');
+  await page.getByRole('heading', { name: 'ConfigMap b-prices' }).waitFor();
+
+  await page.goBack();
+  await user.link('a-prices').focus();
+  await user.apply(configMap('0-prices'));
+  await user.link('0-prices').waitFor();
+  await page.keyboard.press('Enter');
+  await page.getByRole('heading', { name: 'ConfigMap a-prices' }).waitFor();
+
+  await page.getByLabel('Find anything').fill('prices ');
+  await page.getByRole('option', { name: 'c-prices' }).waitFor();
+  for (const name of ['a-prices', 'b-prices']) {
+    await page.keyboard.press('ArrowDown');
+    await page.getByRole('option', { name, selected: true }).waitFor();
+  }
+  await user.apply(configMap('prices'));
+  await page.getByRole('option', { name: 'ConfigMap prices' }).waitFor();
+  await page.keyboard.press('Enter');
+  await page.getByRole('heading', { name: 'ConfigMap b-prices' }).waitFor();
+
+  await page.getByLabel('Find anything').fill('nothing-like-this');
+  await user.sees(/^No results$/);
+});
+
+test('Delete and Scale spare an object that has replaced the one that was shown', slow, async (t) => {
+  const user = await visitor(t, 'replaced');
+  const path = '/apis/apps/v1/namespaces/replaced/deployments/web';
+  await user.apply(deployment('web:1', { replicas: 0 }));
+  await user.open('/object/apps/v1/deployments/replaced/web');
+  for (const [action, answer] of [
+    ['Scale', '3'],
+    ['Delete', ''],
+  ] as const) {
+    await user.button(action).waitFor();
+    const question = user.page.waitForEvent('dialog');
+    const click = user.button(action).click();
+    const dialog = await question;
+    await send(user, 'DELETE', path);
+    await user.apply(deployment('web:2', { replicas: 0 }));
+    const response = user.page.waitForResponse((one) => one.request().method() !== 'GET');
+    await dialog.accept(answer);
+    await click;
+    assert.equal((await response).status(), 409);
+    assert.equal((await send(user, 'GET', path)).spec.replicas, 0);
+    await user.page.reload();
+  }
+
+  user.page.once('dialog', (dialog) => void dialog.accept());
+  await user.button('Delete').click();
+  await user.sees('No Deployments');
+});
+
+test('Drain evicts the pods that it has listed, and spares one that has replaced them', slow, async (t) => {
+  const user = await visitor(t, 'drained');
+  const { spec } = deployment('web:1').spec.template;
+  const pod = (name: string, nodeName: string) => ({
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name },
+    spec: { ...spec, nodeName },
+  });
+  await user.dashboard.call('apply', [{ apiVersion: 'v1', kind: 'Node', metadata: { name: 'old' } }]);
+  t.after(() => send(user, 'DELETE', '/api/v1/nodes/old'));
+  await user.apply(pod('listed', 'old'), pod('moved', 'old'));
+  const evict = await user.delay(/moved\/eviction/);
+  await user.open('/object/core/v1/nodes/-/old');
+  user.page.once('dialog', (dialog) => void dialog.accept());
+  await user.button('Drain').click();
+  await user.sees('2 of 2: drained/moved');
+  await send(user, 'DELETE', 'pods/moved?gracePeriodSeconds=0');
+  await user.apply(pod('moved', 'node-1'));
+  evict();
+  await user.sees('Evicted 2 pods');
+
+  const { items } = await send(user, 'GET', 'pods');
+  const staying = (items as readonly KubernetesObject[]).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+  assert.deepEqual(
+    staying.map(({ metadata }) => metadata.name),
+    ['moved'],
+  );
+});
+
+test('Restore and Restart refuse a paused Deployment, and work once it is resumed', slow, async (t) => {
+  const user = await visitor(t, 'paused');
+  const current = () => send(user, 'GET', '/apis/apps/v1/namespaces/paused/deployments/web');
+  for (const revision of ['1', '2']) {
+    await user.apply(deployment(`web:${revision}`, { replicas: 0 }));
+    await eventually(
+      'it rolls out',
+      async () => (await current()).metadata.annotations['deployment.kubernetes.io/revision'] === revision,
+    );
+  }
+  await user.apply(deployment('web:2', { replicas: 0, paused: true }));
+  await user.open('/object/apps/v1/deployments/paused/web?tab=revisions');
+  await user.button('Restore').click();
+  await user.page.getByRole('alert').getByText('kubectl rollout resume -n paused deployment/web').waitFor();
+  await user.button('Restart').click();
+  await user.page.getByRole('status').getByText('Deployment web is paused').waitFor();
+  assert.equal((await current()).metadata.generation, 3);
+
+  await user.apply(deployment('web:2', { replicas: 0, paused: false }));
+  await user.button('Restore').click();
+  await eventually('it is restored', async () => (await current()).spec.template.spec.containers[0].image === 'web:1');
+  await user.button('Restart').click();
+  await user.sees('Requested a restart.');
+});
+
+test("the buttons stay in place after Kill on the store's leader", slow, async (t) => {
+  const user = await visitor(t, 'kill');
+  const { page } = user;
+  let isKilled = false;
+  const process = (component: string) => {
+    const isUp = !isKilled || component !== 'store';
+    const role = isUp && component !== 'apiserver' ? 'leader' : '';
+    return { name: `${component}-1`, component, host: 'control-plane-1', role, pid: Number(isUp), healthy: isUp, wanted: true };
+  };
+  const components = () =>
+    isKilled ? ['store', 'apiserver'] : ['store', 'apiserver', 'scheduler', 'controller-manager', 'kubelet', 'proxy', 'dns'];
+  await page.route('**/lab/processes', (route) => route.fulfill({ json: { processes: components().map(process) } }));
+  await page.route('**/lab/hosts', (route) => route.fulfill({ json: { hosts: [] } }));
+  await page.route('**/kill', (route) => {
+    isKilled = true;
+    return route.fulfill({ status: 503, json: { message: 'The connection was lost' } });
+  });
+
+  const places = () => Promise.all(['Kill', 'Stop'].map((name) => user.button(`${name} store-1`).boundingBox()));
+  for (const path of ['/', '/lab']) {
+    isKilled = false;
+    await user.open(path);
+    if (path === '/') await page.getByRole('button', { name: '(store-1, healthy)' }).click();
+    await user.button('Kill store-1').hover();
+    const before = await places();
+    await user.button('Kill store-1').click();
+    await user.sees('starting');
+    await user.sees('The connection was lost');
+    assert.deepEqual(await places(), before);
+
+    await page.mouse.move(0, 0);
+    await eventually('they return to their process', async () => assert.notDeepEqual(await places(), before));
+  }
+});
+
+test('Raft names the member for which others have voted, while that does not respond', slow, async (t) => {
+  const user = await visitor(t, 'raft');
+  const state = { id: 'b2', role: 'follower', term: 2, votedFor: 'a1', log: { last: 1, committed: 1 }, match: {} };
+  const json = [
+    { name: 'store-1', address: 'a' },
+    { name: 'store-2', address: 'b', state },
+  ];
+  await user.page.route('**/raft/members', (route) => route.fulfill({ json }));
+  await user.open('/raft');
+  await user.sees('voted for store-1');
+});
+
+test('a dry run accepts objects that need an earlier one of the manifest, and still finds their mistakes', slow, async (t) => {
+  const user = await visitor(t, 'dry');
+  await user.open('/create?ns=dry');
+  const inFresh = (name: string, namespace = 'fresh') => ({ ...configMap(name), metadata: { name, namespace } });
+  const versions = [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: { type: 'object' } } }];
+  const results = await dryRun(
+    user,
+    { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'fresh' } },
+    inFresh('prices'),
+    inFresh('Bad_Name'),
+    inFresh('lost', 'absent'),
+    { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'robot' } },
+    {
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: { name: 'job' },
+      spec: { serviceAccountName: 'robot', containers: [{ name: 'a', image: 'a' }] },
+    },
+    {
+      apiVersion: 'apiextensions.k8s.io/v1',
+      kind: 'CustomResourceDefinition',
+      metadata: { name: 'boats.example.com' },
+      spec: { group: 'example.com', scope: 'Cluster', names: { kind: 'Boat', plural: 'boats' }, versions },
+    },
+    { apiVersion: 'example.com/v1', kind: 'Boat', metadata: { name: 'ark' } },
+  );
+  const expected = [
+    /^Namespace fresh can be created\.$/,
+    /^ConfigMap fresh\/prices can be created\. .* until Namespace fresh exists/,
+    /^ConfigMap Bad_Name: .*Invalid value/,
+    /^ConfigMap lost: namespaces "absent" not found/,
+    /^ServiceAccount dry\/robot can be created\.$/,
+    /^Pod dry\/job can be created\. .* until ServiceAccount robot exists/,
+    /^CustomResourceDefinition boats.example.com can be created/,
+    /^Boat ark can be created/,
+  ];
+  for (const [index, pattern] of expected.entries()) assert.match(results[index] ?? '', pattern);
+});
+
+test('Create and the editor refuse a Secret from which YAML drops a value', slow, async (t) => {
+  const user = await visitor(t, 'dropped');
+  const secret = 'apiVersion: v1\nkind: Secret\nmetadata: {name: env, namespace: dropped}\nstringData:\n  P: !abc123\n';
+  await user.open('/create');
+  assert.match((await dryRun(user, secret)).join(), /would lose a value|no value for a Secret/);
+
+  await user.apply({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'env' } });
+  user.page.once('dialog', (dialog) => void dialog.accept());
+  await user.open('/object/core/v1/secrets/dropped/env?tab=yaml');
+  await user.page.getByLabel('The object as YAML').fill(secret);
+  await user.button('Dry run').click();
+  await user.page
+    .getByRole('alert')
+    .getByText(/would lose a value|no value for a Secret/)
+    .waitFor();
+});
+
+test('a malformed URL gets the dashboard, which has no such page', slow, async (t) => {
+  const user = await visitor(t, 'malformed');
+  await user.open('/object/core/v1/pods/default/100%');
+  await user.sees('Page not found.');
+  await user.link('Overview').waitFor();
+});
+
+test("Changes is in the order of the changes, by the cluster's clock, and keeps its period", slow, async (t) => {
+  const user = await visitor(t, 'order');
+  const { page } = user;
+  const lines = () => page.locator('.changes summary').allTextContents();
+  const pods = async () => (await send(user, 'GET', 'pods')).items;
+  await user.apply(deployment('web:1'));
+  await eventually('a pod runs', async () => (await pods())[0].status.phase === 'Running');
+  await user.apply(configMap('prices'));
+  await send(user, 'DELETE', `pods/${(await pods())[0].metadata.name}?gracePeriodSeconds=0`);
+  await eventually('another runs', async () => (await pods())[0].status.phase === 'Running');
+
+  await page.clock.setSystemTime(Date.now() + 11 * 60_000);
+  const request = page.waitForRequest(/history\/changes.*namespace=order/);
+  await user.open('/changes?ns=order');
+  const periodMs = Date.now() - Number(new URL((await request).url()).searchParams.get('at'));
+  assert.ok(Math.abs(periodMs - 600_000) < 30_000, `it asks for ${periodMs} ms`);
+  await user.sees('new Deployment order/web');
+  const [first = '', second = ''] = await lines();
+  assert.match(first, /^\d\d:\d\d:\d\d new ConfigMap order\/prices$/);
+  assert.match(second, /^\d\d:\d\d:\d\d new Deployment order\/web$/);
+
+  await page.getByLabel('Minutes to look back').press('ArrowRight');
+  await page.reload();
+  await user.sees('new ConfigMap order/prices');
+  await send(user, 'DELETE', 'configmaps/prices');
+  await user.link('Changes').click();
+  await user.sees('came and went ConfigMap order/prices');
+  await user.sees('in the last 11 minutes');
+  assert.match((await lines())[0] ?? '', /^\d\d:\d\d:\d\d came and went ConfigMap order\/prices$/);
+});
+
+test('Changes retries a failed request, and kinds that were not compared', slow, async (t) => {
+  const user = await visitor(t, 'retried');
+  const url = /history\/changes.*namespace=retried/;
+  await user.apply(configMap('prices'));
+  const kinds = ['Pod', 'Job'].map((kind) => ({
+    resource: { kind, plural: `${kind.toLowerCase()}s` },
+    changes: [],
+    gap: { message: 'busy' },
+  }));
+  await user.page.route(url, (route) => route.fulfill({ json: { since: { atMs: 1 }, kinds, unavailable: [] } }), { times: 1 });
+  await user.fail(url, 1);
+  await user.open('/changes?ns=retried');
+  await user.sees('Pods, Jobs were not compared, retrying: busy');
+  await user.page.clock.fastForward(16_000);
+  await user.sees('new ConfigMap retried/prices');
+  assert.equal(await user.page.locator('.problem').count(), 0);
+});
+
+test('a deleted object loses its summary and actions, and links to its last content, as Changes does', slow, async (t) => {
+  const user = await visitor(t, 'deleted');
+  const { page } = user;
+  const seesLastContent = async () => {
+    await user.link('Earlier content').click();
+    await page.getByLabel('Earlier version').getByText('level: last').waitFor();
+  };
+  await user.apply(configMap('prices'));
+  await user.open('/object/core/v1/configmaps/deleted/prices');
+  await user.button('Delete').waitFor();
+  await user.apply(configMap('prices', 'last'));
+  await send(user, 'DELETE', 'configmaps/prices');
+  await user.sees('ConfigMap prices was not found.');
+  assert.deepEqual([await user.button('Delete').count(), await page.locator('.summary').count()], [0, 0]);
+  await seesLastContent();
+
+  await send(user, 'DELETE', '/api/v1/namespaces/deleted');
+  await user.link('Changes').click();
+  await page.getByLabel('Namespace').selectOption({ label: 'deleted (deleted)' });
+  await page.getByText('came and went ConfigMap deleted/prices').click();
+  await assertAccessible(page);
+  await seesLastContent();
 });

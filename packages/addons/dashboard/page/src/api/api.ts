@@ -1,4 +1,5 @@
 import { jsonText, parseJson } from '@flotilla/api';
+import { adjustClock } from './cluster-clock.ts';
 import { forbiddenText } from './forbidden-text.ts';
 import { dropRefusedToken, token } from './session.ts';
 
@@ -11,6 +12,27 @@ export class ApiError extends Error {
     this.code = code;
   }
 }
+
+/** Whether the API says that the user may not have this, or that it does not exist. */
+export function isDenied(error: unknown): boolean {
+  return error instanceof ApiError && (error.code === 403 || error.code === 404);
+}
+
+/** Whether the same request can succeed only after a change in the cluster, such as a new permission. */
+export function isRefusal(error: unknown): boolean {
+  return error instanceof ApiError && error.code < 500 && error.code !== 429;
+}
+
+/** @param failures how many attempts in a row had failed before this one */
+export function retryDelayMs(error: unknown, failures: number): number {
+  return isRefusal(error) ? 30_000 : Math.min(15_000, 1_000 * 2 ** failures);
+}
+
+/**
+ * After this time, a read's connection is taken for dead. It doubles whenever that happens, so that even the slowest response
+ * arrives in the end.
+ */
+let readTimeoutMs = 90_000;
 
 export interface ObjectMeta {
   readonly name: string;
@@ -77,10 +99,23 @@ export async function apiText(path: string, call: RequestOptions = {}): Promise<
  * @throws ApiError
  */
 export async function fetchFromServer<T>(path: string, call: RequestOptions = {}): Promise<T> {
+  const text = call.method === undefined ? await readInTime(path, call) : await (await request(path, call)).text();
   // The casts are unchecked: the caller declares the response type.
-  const body = parseJson(await (await request(path, call)).text()) as { readonly items?: unknown } | null;
+  const body = parseJson(text) as { readonly items?: unknown } | null;
   // An aggregated API that is written in Go sends an empty list as null.
   return (body?.items === null ? { ...body, items: [] } : body) as T;
+}
+
+async function readInTime(path: string, call: RequestOptions): Promise<string> {
+  const timeoutMs = readTimeoutMs;
+  const deadline = AbortSignal.timeout(timeoutMs);
+  try {
+    return await (await request(path, { ...call, signal: AbortSignal.any([deadline, call.signal ?? deadline]) })).text();
+  } catch (error) {
+    if (!deadline.aborted) throw error;
+    readTimeoutMs = Math.max(readTimeoutMs, 2 * timeoutMs);
+    throw new Error(`The cluster did not respond within ${timeoutMs / 1_000} s.`);
+  }
 }
 
 async function request(
@@ -88,6 +123,7 @@ async function request(
   { method = 'GET', accept, body, contentType, signal, bearer, onWarning }: RequestOptions,
 ): Promise<Response> {
   const sent = bearer === undefined ? token.value : bearer;
+  const sentMs = Date.now();
   const response = await fetch(path, {
     method,
     headers: {
@@ -97,7 +133,11 @@ async function request(
     },
     ...(body !== undefined && { body: jsonText(body) }),
     ...(signal !== undefined && { signal }),
+  }).catch((error: unknown) => {
+    throw signal?.aborted ? error : new Error('The dashboard’s server cannot be reached.', { cause: error });
   });
+  // The dashboard's own responses have the date of its machine, which may be a workstation.
+  if (path.startsWith('/k8s/')) adjustClock(response.headers.get('date'), sentMs);
   for (const [, text = ''] of response.headers.get('warning')?.matchAll(/299 \S+ "((?:[^"\\]|\\.)*)"/g) ?? [])
     onWarning?.(text.replace(/\\(.)/g, '$1'));
   if (response.ok) return response;

@@ -1,64 +1,47 @@
-import { useEffect, useState } from 'preact/hooks';
-import { ApiError, fetchFromServer } from './api.ts';
+import { useEffect, useMemo, useRef } from 'preact/hooks';
+import { fetchFromServer } from './api.ts';
+import { type Polled, Poller, type PollTask } from './poller.ts';
 
-/**
- * Polling pauses for this multiple of the last request's duration, so that slow requests, as in a large
- * cluster, are sent less often.
- */
-const idleFactor = 4;
-const pauseMsMax = 30_000;
-const timeoutMs = 20_000;
+export { isDenied } from './api.ts';
 
-export interface PollState<T> {
-  /** The last response; it is kept while requests fail. */
-  readonly value?: T;
-  readonly error?: Error;
+export interface PollState<T> extends Polled<T> {
   readonly refresh: () => void;
 }
 
 /**
- * Requests a path repeatedly, one request at a time, while the tab is visible. It stops after a 403 or 404
- * response.
- * @param path undefined disables polling
- * @param revision a change of this value triggers an immediate request
+ * How a view reads anything that it does not watch. Failures are retried, a slow API is given time, and the page shows
+ * the age of a value that cannot be refreshed.
+ * @param key names what is loaded; a value is shown only under its own key. Undefined loads nothing.
+ * @param everyMs by default, it loads until the first success
+ * @param revision a change of this value causes another request
  */
-export function usePoll<T>(path: string | undefined, everyMs: number, revision?: unknown): PollState<T> {
-  const [state, setState] = useState<{ readonly value?: T; readonly error?: Error }>({});
-  const [refreshes, setRefreshes] = useState(0);
+export function useLoad<T>(
+  key: string | undefined,
+  load: PollTask<T>['load'],
+  everyMs: PollTask<T>['everyMs'] = Infinity,
+  revision?: unknown,
+): PollState<T> {
+  const poller = useMemo(() => new Poller({ load, everyMs }), [key]);
+  poller.task = { load, everyMs };
+  const started = useRef<Poller<T>>(undefined);
 
   useEffect(() => {
-    if (path === undefined) return;
-    const stop = new AbortController();
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    const poll = async () => {
-      const startMs = performance.now();
-      try {
-        const signal = AbortSignal.any([stop.signal, AbortSignal.timeout(timeoutMs)]);
-        if (document.visibilityState === 'visible') setState({ value: await fetchFromServer<T>(path, { signal }) });
-      } catch (error) {
-        if (stop.signal.aborted) return;
-        const shown = error instanceof ApiError ? error : new Error(`No response to ${path}; retrying.`);
-        setState((before) => ({ ...before, error: shown }));
-        if (isDenied(error)) return;
-      }
-
-      const tookMs = performance.now() - startMs;
-      // Polls with a short interval do not back off: they display faults, so they must stay current when a
-      // fault slows the responses.
-      const pauseMs = everyMs < 2_000 ? everyMs : Math.min(pauseMsMax, Math.max(everyMs, idleFactor * tookMs));
-      if (!stop.signal.aborted) timer = setTimeout(poll, pauseMs);
-    };
-
-    void poll();
+    if (started.current === poller) poller.invalidate();
+  }, [revision]);
+  useEffect(() => {
+    if (key === undefined) return undefined;
+    const stop = poller.start();
+    started.current = poller;
     return () => {
-      stop.abort();
-      clearTimeout(timer);
+      started.current = undefined;
+      stop();
     };
-  }, [path, revision, refreshes]);
+  }, [poller]);
 
-  return { ...state, refresh: () => setRefreshes((count) => count + 1) };
+  return { ...poller.state.value, refresh: () => started.current?.refresh() };
 }
 
-export function isDenied(error: unknown): boolean {
-  return error instanceof ApiError && (error.code === 403 || error.code === 404);
+/** `useLoad` for one path of the dashboard's server. */
+export function usePoll<T>(path: string | undefined, everyMs: number, revision?: unknown): PollState<T> {
+  return useLoad(path, (signal) => fetchFromServer<T>(path ?? '', { signal }), everyMs, revision);
 }

@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
 import { fetchFromServer } from '../api/api.ts';
 import { isDenied, usePoll } from '../api/use-poll.ts';
+import { SteadyActions } from '../shell/steady-actions.tsx';
 import type { LabHost, LabProcess } from './map-model.ts';
 
 const everyMs = 1_500;
@@ -32,8 +33,7 @@ export function useLab(): Lab {
   };
   const isUnavailable = isDenied(processes.error);
   const cause = failure ?? (isUnavailable ? undefined : processes.error?.message);
-  const staleText = processes.error === undefined ? '' : ' The states shown may be out of date.';
-  const error = cause && `${cause.replace(/\.?$/, '.')}${staleText} “flotilla lab undo” undoes all faults.`;
+  const error = cause && `${cause.replace(/\.?$/, '.')} “flotilla lab undo” undoes all faults.`;
   return { processes: processes.value?.processes, hosts: hosts.value?.hosts ?? [], isUnavailable, error, act };
 }
 
@@ -53,6 +53,7 @@ function FaultButton({
   name,
   path,
   question,
+  isDisabled = false,
 }: {
   readonly lab: Lab;
   readonly label: string;
@@ -60,10 +61,13 @@ function FaultButton({
   readonly path: string;
   /** Asked before the fault is injected. */
   readonly question?: string | undefined;
+  /** A button that does not apply keeps its place, so that the others do too. */
+  readonly isDisabled?: boolean;
 }) {
   return (
     <button
       type="button"
+      disabled={isDisabled}
       aria-label={`${label} ${name}`}
       onClick={() => (question === undefined || confirm(question)) && lab.act(path)()}
     >
@@ -73,14 +77,14 @@ function FaultButton({
 }
 
 export function HostActions({ lab, host: { name, cut, slow } }: { readonly lab: Lab; readonly host: LabHost }) {
-  const button = (label: string, action: string) => (
-    <FaultButton lab={lab} label={label} name={name} path={`hosts/${name}/${action}`} />
+  const button = (label: string, action: string, isDisabled = false) => (
+    <FaultButton lab={lab} label={label} name={name} path={`hosts/${name}/${action}`} isDisabled={isDisabled} />
   );
   return (
-    <span class="actions">
+    <SteadyActions>
       {cut ? button('Reconnect', 'join') : button('Cut off', 'cut')}
-      {!cut && (slow ? button('Restore speed', 'join') : button('Slow down', 'slow'))}
-    </span>
+      {slow && !cut ? button('Restore speed', 'join') : button('Slow down', 'slow', cut)}
+    </SteadyActions>
   );
 }
 
@@ -91,17 +95,26 @@ export function ProcessActions({
   readonly lab: Lab;
   readonly process: LabProcess;
 }) {
-  const button = (label: string, action: string) => {
+  const button = (label: string, action: string, isDisabled = false) => {
     const isLasting = lifelines.includes(component) && ['stop', 'pause'].includes(action);
     const question = isLasting ? `${label} ${name}? This page may stop working. To undo it, run “flotilla lab undo”.` : undefined;
-    return <FaultButton lab={lab} label={label} name={name} path={`processes/${name}/${action}`} question={question} />;
+    return (
+      <FaultButton
+        lab={lab}
+        label={label}
+        name={name}
+        path={`processes/${name}/${action}`}
+        question={question}
+        isDisabled={isDisabled}
+      />
+    );
   };
   return (
-    <span class="actions">
+    <SteadyActions>
       {button('Kill', 'kill')}
       {paused || slow ? button('Resume', 'resume') : button('Pause', 'pause')}
-      {!paused && !slow && button('Slow down', 'slow')}
+      {button('Slow down', 'slow', paused || slow)}
       {wanted ? button('Stop', 'stop') : button('Start', 'start')}
-    </span>
+    </SteadyActions>
   );
 }

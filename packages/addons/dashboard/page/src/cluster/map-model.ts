@@ -1,3 +1,4 @@
+import type { Finding } from '@flotilla/why';
 import { type Column, cellText, type Row, sorted } from '../tables/table-rows.ts';
 
 export interface LabProcess {
@@ -66,20 +67,32 @@ function cellReader({ columns }: Rows, column: string): (row: Row) => string {
   return (row) => cellText(row.cells[index]);
 }
 
-/** Nodes in natural order with their pods, from the API's tables. */
+/** A pod has such a status while its volumes and network are set up, even if that cannot succeed. */
+export function isBeingSetUp({ status }: MapPod): boolean {
+  return /^(ContainerCreating|Init:0\/\d+)$/.test(status);
+}
+
+/**
+ * Nodes in natural order with their pods, from the API's tables.
+ * @param findings tell which of the pods that are being set up are failing
+ */
 export function placePods(
   nodes: Rows,
   pods: Rows,
+  findings: readonly Pick<Finding, 'affected'>[] = [],
 ): { readonly nodes: readonly MapNode[]; readonly unscheduled: readonly MapPod[] } {
   const statusOf = cellReader(pods, 'Status');
   const readyOf = cellReader(pods, 'Ready');
   const nodeOf = cellReader(pods, 'Node');
   const byNode = new Map([...nodes.rows.values()].map(({ object }) => [object.metadata.name, [] as MapPod[]]));
   const unscheduled: MapPod[] = [];
+  const harmed = new Set(findings.flatMap(({ affected }) => affected.map((ref) => `${ref.kind} ${ref.namespace}/${ref.name}`)));
   for (const row of pods.rows.values()) {
     const { uid, name, namespace = '' } = row.object.metadata;
     const status = statusOf(row);
-    (byNode.get(nodeOf(row)) ?? unscheduled).push({ uid, namespace, name, status, state: podState(status, readyOf(row)) });
+    const pod = { uid, namespace, name, status, state: podState(status, readyOf(row)) };
+    const isStuck = isBeingSetUp(pod) && harmed.has(`Pod ${namespace}/${name}`);
+    (byNode.get(nodeOf(row)) ?? unscheduled).push(isStuck ? { ...pod, state: 'failing' } : pod);
   }
   const nodeStatusOf = cellReader(nodes, 'Status');
   const placed = sorted([...nodes.rows.values()], [0], false).map((row): MapNode => {

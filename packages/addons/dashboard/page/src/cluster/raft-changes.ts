@@ -13,9 +13,11 @@ export interface Member {
   };
 }
 
+/** A member reports its own ID, so an unknown one is that of a member that does not respond. */
 export function memberName(members: readonly Member[], id: string): string {
-  const member = members.find(({ state }) => state?.id === id);
-  return member?.name ?? member?.address ?? id;
+  const silent = members.filter(({ state }) => state === undefined);
+  const member = members.find(({ state }) => state?.id === id) ?? (silent.length === 1 ? silent[0] : undefined);
+  return member?.name ?? member?.address ?? 'an unreachable member';
 }
 
 /** Describes the changes between two polls: votes first, then reachability, role and term. */

@@ -1,5 +1,6 @@
-import { useEffect, useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import { fetchFromServer } from '../api/api.ts';
+import { useLoad } from '../api/use-poll.ts';
 import { changes, type Member, memberName } from './raft-changes.ts';
 
 const everyMs = 700;
@@ -9,39 +10,22 @@ const eventsMax = 30;
 
 /** The live Raft state: each member's role, term, log position and vote. */
 export function RaftView() {
-  const [members, setMembers] = useState<readonly Member[]>([]);
   const [said, setSaid] = useState<readonly string[]>([]);
-  const [error, setError] = useState<string>();
-
-  useEffect(() => {
-    let before: readonly Member[] = [];
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    let isOpen = true;
-    const poll = async () => {
-      try {
-        const now = document.visibilityState === 'visible' ? await fetchFromServer<readonly Member[]>('/raft/members') : before;
-        const time = new Date().toLocaleTimeString([], {
-          hour: 'numeric',
-          minute: '2-digit',
-          second: '2-digit',
-          fractionalSecondDigits: 1,
-        });
-        const news = changes(before, now).map((text) => `${time} ${text}`);
-        before = now;
-        setMembers(now);
-        if (news.length > 0) setSaid((lines) => [...news.toReversed(), ...lines].slice(0, eventsMax));
-        setError(undefined);
-      } catch (failure) {
-        setError((failure as Error).message);
-      }
-      if (isOpen) timer = setTimeout(poll, everyMs);
-    };
-    void poll();
-    return () => {
-      isOpen = false;
-      clearTimeout(timer);
-    };
-  }, []);
+  const before = useRef<readonly Member[]>([]);
+  const load = async (signal: AbortSignal) => {
+    const now = await fetchFromServer<readonly Member[]>('/raft/members', { signal });
+    const time = new Date().toLocaleTimeString([], {
+      hour: 'numeric',
+      minute: '2-digit',
+      second: '2-digit',
+      fractionalSecondDigits: 1,
+    });
+    const news = changes(before.current, now).map((text) => `${time} ${text}`);
+    before.current = now;
+    if (news.length > 0) setSaid((lines) => [...news.toReversed(), ...lines].slice(0, eventsMax));
+    return now;
+  };
+  const { value: members = [], error } = useLoad('members', load, everyMs);
 
   const last = Math.max(0, ...members.map(({ state }) => state?.log['last'] ?? 0));
   return (
@@ -52,7 +36,7 @@ export function RaftView() {
         it. Kill the leader on the overview's map, or with "flotilla lab kill", to see an election. Each box is one of the last
         entries: solid if it is committed, tinted if it is only written, and empty if the member lacks it.
       </p>
-      {error !== undefined && <p class="problem">{error}</p>}
+      {error !== undefined && <p class="problem">{error.message}</p>}
       {members.map(({ address, name = address, state }) => (
         <article key={address} class={state?.role ?? 'away'} aria-label={`Member ${name}`}>
           <h2>

@@ -1,60 +1,30 @@
-import { useEffect, useState } from 'preact/hooks';
-import { fetchFromServer, type KubeObject } from '../api/api.ts';
+import { useState } from 'preact/hooks';
+import type { KubeObject } from '../api/api.ts';
 import { countText, type Resource, titleOf } from '../api/resources.ts';
+import { useLoad } from '../api/use-poll.ts';
 import { NamespacePicker, selectedNamespace } from '../shell/namespace-picker.tsx';
-import { Link, objectPath } from '../shell/routing.tsx';
-import { type DiffLine, diffLines } from '../yaml/diff.ts';
+import { currentUrl, Link, objectPath, setQuery, visits } from '../shell/routing.tsx';
+import { diffLines } from '../yaml/diff.ts';
 import { Difference } from '../yaml/difference.tsx';
 import { comparableText } from '../yaml/object-text.ts';
+import { type Change, earlierContentPath, type FoundChanges, minutesMax, useChanges } from './changes.ts';
 import { isSecrets, withHiddenValues } from './hidden-values.ts';
 import type { Moment } from './history.ts';
 
-const minuteMs = 60_000;
-/** How far back a comparison can go. A cluster created by `flotilla up` retains old revisions for this long. */
-const minutesMax = 60;
-
-interface Change {
-  readonly kind: 'new' | 'changed' | 'changed back' | 'gone' | 'came and went';
-  readonly before?: KubeObject;
-  readonly after?: KubeObject;
-}
-
-/** The response of `/history/changes`. */
-interface Found {
-  readonly since: Moment;
-  readonly kinds: readonly {
-    readonly resource: Resource;
-    readonly changes: readonly Change[];
-    readonly gap?: 'forbidden' | 'ends' | { readonly message: string };
-  }[];
-  /** The API groups that did not respond. */
-  readonly unavailable: readonly string[];
-}
+const defaultMinutes = 10;
 
 /** Lists what was written since an earlier time, to show what changed before a failure. */
 export function ChangesView() {
-  const [minutes, setMinutes] = useState(10);
-  const [found, setFound] = useState<Found>();
-  const [error, setError] = useState<string>();
-  const namespace = selectedNamespace();
-
-  useEffect(() => {
-    setFound(undefined);
-    setError(undefined);
-    const stop = new AbortController();
-    const query = new URLSearchParams({ at: String(Date.now() - minutes * minuteMs), ...(namespace !== '' && { namespace }) });
-    fetchFromServer<Found>(`/history/changes?${query}`, { signal: stop.signal }).then(
-      setFound,
-      (failure: Error) => stop.signal.aborted || setError(failure.message),
-    );
-    return () => stop.abort();
-  }, [minutes, namespace]);
+  const asked = Number(currentUrl.value.searchParams.get('minutes'));
+  const minutes = Number.isInteger(asked) && asked >= 1 && asked <= minutesMax ? asked : defaultMinutes;
+  // The list does not follow the cluster: that would cost a watch of every kind, and move the lines while they are read.
+  const { value: found, error } = useChanges({ minutes, namespace: selectedNamespace(), visit: visits.value });
 
   return (
     <section class="changes">
       <header class="bar">
         <h1>Changes</h1>
-        <NamespacePicker />
+        <NamespacePicker withDeleted />
         <label>
           in the last <b>{minutes}</b> {minutes === 1 ? 'minute' : 'minutes'}{' '}
           <input
@@ -63,19 +33,21 @@ export function ChangesView() {
             max={minutesMax}
             value={minutes}
             aria-label="Minutes to look back"
-            onChange={(event) => setMinutes(Number(event.currentTarget.value))}
+            onChange={(event) => setQuery({ minutes: event.currentTarget.value })}
           />
         </label>
+        <button type="button" disabled={found === undefined} onClick={() => setQuery({})}>
+          Refresh
+        </button>
       </header>
-      {error !== undefined && <p class="problem">{error}</p>}
+      {error !== undefined && <p class="problem">{error.message}</p>}
       {found === undefined && error === undefined && <p class="quiet">Loading…</p>}
       {found !== undefined && <Changes found={found} />}
     </section>
   );
 }
 
-function Changes({ found: { since, kinds, unavailable } }: { readonly found: Found }) {
-  const [until] = useState(new Date().toLocaleTimeString());
+function Changes({ found: { since, untilMs, kinds, unavailable } }: { readonly found: FoundChanges }) {
   const newestFirst = kinds
     .flatMap(({ resource, changes }) =>
       changes.flatMap((change) => {
@@ -83,27 +55,27 @@ function Changes({ found: { since, kinds, unavailable } }: { readonly found: Fou
         return object === undefined ? [] : [{ resource, change, object }];
       }),
     )
-    .sort((a, b) => Number(b.object.metadata.resourceVersion) - Number(a.object.metadata.resourceVersion));
+    .sort((a, b) => (b.change.revision ?? 0) - (a.change.revision ?? 0));
   const linesOf = (isOwned: boolean) =>
     newestFirst
       .filter(({ object }) => (object.metadata.ownerReferences !== undefined) === isOwned)
-      .map((line) => <ChangeLine key={line.object.metadata.uid} {...line} />);
+      .map((line) => <ChangeLine key={line.object.metadata.uid} {...line} since={since} />);
   const owned = linesOf(true);
 
   const titlesWith = (wanted: string) => kinds.filter(({ gap }) => gap === wanted).map(({ resource }) => titleOf(resource));
   const [forbidden, ends] = [titlesWith('forbidden'), titlesWith('ends')];
-  const failures = [
-    ...unavailable.map((group) => `The API ${group} is unavailable, and was not compared.`),
-    ...kinds.flatMap(({ resource, gap }) =>
-      typeof gap === 'object' ? `${titleOf(resource)} were not compared: ${gap.message}` : [],
-    ),
-  ];
+  const errors = kinds.flatMap(({ resource, gap }) => (typeof gap === 'object' ? { resource, message: gap.message } : []));
+  const failures = unavailable.map((group) => `The API ${group} is unavailable, and was not compared.`);
+  if (errors.length > 0)
+    failures.push(
+      `${errors.map(({ resource }) => titleOf(resource)).join(', ')} were not compared, retrying: ${errors[0]?.message}`,
+    );
   const isComplete = failures.length + forbidden.length + ends.length === 0;
 
   return (
     <>
       <p class="quiet" role="status">
-        {`From ${new Date(since.atMs).toLocaleTimeString()}${since.isOldest ? ', the oldest time that the cluster keeps,' : ''} to ${until}. `}
+        {`From ${new Date(since.atMs).toLocaleTimeString()}${since.isOldest ? ', the oldest time that the cluster keeps,' : ''} to ${new Date(untilMs).toLocaleTimeString()}. `}
         The newest come first. Status updates, Events and Leases are left out.
       </p>
       {failures.map((failure) => (
@@ -130,29 +102,33 @@ interface ChangeLineProps {
   readonly resource: Resource;
   readonly change: Change;
   readonly object: KubeObject;
+  readonly since: Moment;
 }
 
-function ChangeLine({ resource, change: { kind, before, after }, object }: ChangeLineProps) {
-  const [lines, setLines] = useState<readonly DiffLine[]>();
+function ChangeLine({ resource, change, object, since }: ChangeLineProps) {
+  const { kind, before, after, atMs } = change;
   const { name, namespace } = object.metadata;
-  const title = namespace === undefined ? name : `${namespace}/${name}`;
-  const open = async () => {
+  const [isOpen, setOpen] = useState(false);
+  const { value: lines, error } = useLoad(isOpen ? 'diff' : undefined, async () => {
     const versions = isSecrets(resource) ? withHiddenValues([before, after]) : [before, after];
     const [old, now] = await Promise.all(
       versions.map((one) => (one === undefined ? '' : comparableText({ ...one, status: undefined }))),
     );
-    setLines(diffLines(old ?? '', now ?? ''));
-  };
+    return diffLines(old ?? '', now ?? '');
+  });
+  const earlier = earlierContentPath(resource, change, since);
+
   return (
-    <details class={after === undefined ? 'gone' : kind} onToggle={(event) => event.currentTarget.open && void open()}>
+    <details class={after === undefined ? 'gone' : kind} onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary>
-        <b>{kind}</b> <span class="kind">{resource.kind}</span> {title}
+        <time>{atMs === undefined ? 'unknown' : new Date(atMs).toLocaleTimeString()}</time> <b>{kind}</b>{' '}
+        <span class="kind">{resource.kind}</span> {namespace === undefined ? name : `${namespace}/${name}`}
       </summary>
-      {after !== undefined && (
-        <p>
-          <Link to={objectPath(resource, namespace, name)}>{`Open ${resource.kind} ${name}`}</Link>
-        </p>
-      )}
+      <p class="actions">
+        {after !== undefined && <Link to={objectPath(resource, namespace, name)}>{`Open ${resource.kind} ${name}`}</Link>}
+        {earlier !== undefined && <Link to={earlier}>Earlier content</Link>}
+      </p>
+      {error !== undefined && <p class="problem">{error.message}</p>}
       {lines !== undefined && (
         <Difference lines={lines} title={kind === 'changed back' ? 'The change that was undone' : 'Diff'} />
       )}

@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import { ageText } from '../age.ts';
+import { clusterNowMs } from '../api/cluster-clock.ts';
 import { currentUrl, setQuery } from '../shell/routing.tsx';
 import { useNowMs } from '../use-now.ts';
 import type { Moment } from './history.ts';
@@ -31,10 +32,10 @@ export function TimePicker({ moment }: { readonly moment?: Moment | undefined })
   const at = moment?.isOldest ? moment.atMs : selectedTime();
   // The passing time must not move the slider while it is dragged.
   const [dragged, setDragged] = useState<number>();
-  const show = (atMs: number) => setQuery({ at: String(atMs) });
+  const show = (atMs: number) => setQuery({ at: String(atMs), revision: '' });
   if (at === undefined) {
     return (
-      <button type="button" title="Show an earlier state" onClick={() => show(Date.now() - firstStepMs)}>
+      <button type="button" title="Show an earlier state" onClick={() => show(clusterNowMs() - firstStepMs)}>
         History
       </button>
     );
@@ -55,12 +56,12 @@ export function TimePicker({ moment }: { readonly moment?: Moment | undefined })
         onInput={(event) => setDragged(Number(event.currentTarget.value))}
         onChange={(event) => {
           setDragged(undefined);
-          show(Date.now() + Number(event.currentTarget.value) * 1_000);
+          show(clusterNowMs() + Number(event.currentTarget.value) * 1_000);
         }}
       />
       <b role="status">{`As of ${new Date(at).toLocaleTimeString()}`}</b>
       <span>{`${ageText(ago)} ago`}</span>
-      <button type="button" onClick={() => setQuery({ at: '' })}>
+      <button type="button" onClick={() => setQuery({ at: '', revision: '' })}>
         Now
       </button>
       {moment?.isOldest && (

@@ -1,6 +1,7 @@
-import { useEffect, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import type { Resource } from '../api/resources.ts';
-import { Link, listPath } from '../shell/routing.tsx';
+import { useLoad } from '../api/use-poll.ts';
+import { currentUrl, Link, listPath } from '../shell/routing.tsx';
 import { type DiffLine, diffLines } from '../yaml/diff.ts';
 import { Difference } from '../yaml/difference.tsx';
 import { comparableText } from '../yaml/object-text.ts';
@@ -24,21 +25,14 @@ interface Found {
 
 /** An object at an earlier time, and its diff to now. */
 export function PastObject({ resource, namespace, name, atMs }: PastObjectProps) {
-  const [result, setResult] = useState<{ readonly atMs: number; readonly found?: Found; readonly error?: string }>();
   const [hidesValues, setHidesValues] = useState(isSecrets(resource));
+  // A link from a change names the exact revision.
+  const revision = Number(currentUrl.value.searchParams.get('revision'));
+  const { value: found, error } = useLoad(`${atMs} ${revision} ${hidesValues}`, async () => {
+    const moment = revision > 0 ? { revision, atMs, isOldest: false } : await momentAt(atMs);
+    return objectThen({ resource, namespace, name }, moment, hidesValues);
+  });
 
-  useEffect(() => {
-    let isWanted = true;
-    objectThen({ resource, namespace, name, atMs }, hidesValues).then(
-      (found) => isWanted && setResult({ atMs, found }),
-      ({ message }: Error) => isWanted && setResult({ atMs, error: message }),
-    );
-    return () => {
-      isWanted = false;
-    };
-  }, [resource, namespace, name, atMs, hidesValues]);
-
-  const { found, error } = result?.atMs === atMs ? result : {};
   return (
     <section class="object">
       <header class="bar">
@@ -53,7 +47,7 @@ export function PastObject({ resource, namespace, name, atMs }: PastObjectProps)
           </button>
         )}
       </header>
-      {error !== undefined && <p class="problem">{error}</p>}
+      {error !== undefined && <p class="problem">{error.message}</p>}
       {found === undefined && error === undefined && <p class="quiet">Loading…</p>}
       {found !== undefined && found.text === undefined && (
         <p>{`It did not exist at ${new Date(found.moment.isOldest ? found.moment.atMs : atMs).toLocaleTimeString()}.`}</p>
@@ -71,8 +65,11 @@ export function PastObject({ resource, namespace, name, atMs }: PastObjectProps)
   );
 }
 
-async function objectThen({ resource, namespace, name, atMs }: PastObjectProps, hidesValues: boolean): Promise<Found> {
-  const moment = await momentAt(atMs);
+async function objectThen(
+  { resource, namespace, name }: Omit<PastObjectProps, 'atMs'>,
+  moment: Moment,
+  hidesValues: boolean,
+): Promise<Found> {
   const versions = await Promise.all([objectAt(resource, namespace, name, moment.revision), objectAt(resource, namespace, name)]);
   const [then, now] = hidesValues ? withHiddenValues(versions) : versions;
   if (then === undefined) return { moment, text: undefined, sinceThen: [] };

@@ -1,6 +1,7 @@
 import { signal } from '@preact/signals';
-import { useEffect, useMemo } from 'preact/hooks';
-import { isPods, type Resource } from '../api/resources.ts';
+import { useMemo } from 'preact/hooks';
+import { apiPath, isPods, type Resource } from '../api/resources.ts';
+import { useLoad } from '../api/use-poll.ts';
 import { withCrashStatus } from '../tables/crash-status.ts';
 import { readTable } from '../tables/table-pages.ts';
 import type { Column, Row, ShownTable } from '../tables/table-rows.ts';
@@ -35,20 +36,19 @@ export class PastTable implements ShownTable {
           this.version.value += 1;
         },
       );
+      this.error.value = undefined;
       this.loaded.value = true;
     } catch (error) {
       if (!stop.aborted) this.error.value = error instanceof Error ? error.message : String(error);
+      throw error;
     }
   }
 }
 
 export function usePastTable(resource: Resource, namespace: string, atMs: number): PastTable {
-  const table = useMemo(() => new PastTable(), [resource, namespace, atMs]);
-  useEffect(() => {
-    const stop = new AbortController();
-    void table.load(resource, namespace, atMs, stop.signal);
-    return () => stop.abort();
-  }, [table]);
+  const key = `${apiPath(resource, namespace)} ${atMs}`;
+  const table = useMemo(() => new PastTable(), [key]);
+  useLoad(key, (stop) => table.load(resource, namespace, atMs, stop));
   void table.version.value; // subscribes the component to changes
   return table;
 }

@@ -1,5 +1,6 @@
 import type { ReplicaSet } from '@flotilla/api';
 import { api, type KubeObject, type ObjectMeta } from '../api/api.ts';
+import { clusterNowMs } from '../api/cluster-clock.ts';
 import { apiPath, countText, type Resource, resourceOf } from '../api/resources.ts';
 import { annotationPatch } from './revisions.ts';
 
@@ -14,23 +15,39 @@ function pathOf(resource: Resource, { metadata }: KubeObject): string {
   return apiPath(resource, metadata.namespace, metadata.name);
 }
 
+/** With its UID, a patch fails if the object that the user saw has been replaced by another of the same name. */
+function patchOf({ metadata: { uid } }: KubeObject, spec: object): object {
+  return { metadata: { uid }, spec };
+}
+
+/** A paused Deployment would take the new template without starting a pod from it. */
+async function refuseIfPaused(resource: Resource, object: KubeObject): Promise<void> {
+  if ((await api(pathOf(resource, object)))['spec']?.paused !== true) return;
+  const { namespace, name } = object.metadata;
+  const command = `kubectl rollout resume -n ${namespace} deployment/${name}`;
+  throw new Error(`Deployment ${name} is paused, so its pods would not change. First run: ${command}`);
+}
+
 export function scale(resource: Resource, object: KubeObject, replicas: number): Promise<unknown> {
-  return api(`${pathOf(resource, object)}/scale`, { method: 'PATCH', contentType: merge, body: { spec: { replicas } } });
+  return api(`${pathOf(resource, object)}/scale`, { method: 'PATCH', contentType: merge, body: patchOf(object, { replicas }) });
 }
 
 /** Annotates the pod template to trigger a rolling restart, as `kubectl rollout restart` does. */
-export function restart(resource: Resource, object: KubeObject): Promise<unknown> {
-  const annotations = { 'kubectl.kubernetes.io/restartedAt': new Date().toISOString() };
-  const body = { spec: { template: { metadata: { annotations } } } };
+export async function restart(resource: Resource, object: KubeObject): Promise<unknown> {
+  await refuseIfPaused(resource, object);
+  const annotations = { 'kubectl.kubernetes.io/restartedAt': new Date(clusterNowMs()).toISOString() };
+  const body = patchOf(object, { template: { metadata: { annotations } } });
   return api(pathOf(resource, object), { method: 'PATCH', contentType: strategic, body });
 }
 
 /** Rolls a Deployment back to an older ReplicaSet's template and annotations, as `kubectl rollout undo` does. */
-export function rollBack(resource: Resource, object: KubeObject, set: ReplicaSet): Promise<unknown> {
+export async function rollBack(resource: Resource, object: KubeObject, set: ReplicaSet): Promise<unknown> {
+  await refuseIfPaused(resource, object);
   const { metadata, spec } = set.spec?.template ?? {};
   const { 'pod-template-hash': _, ...labels } = metadata?.labels ?? {};
   const template = { metadata: { ...metadata, labels }, spec };
   const body = [
+    { op: 'replace', path: '/metadata/uid', value: object.metadata.uid },
     { op: 'replace', path: '/spec/template', value: template },
     ...annotationPatch(object.metadata.annotations, set.metadata.annotations),
   ];
@@ -38,7 +55,7 @@ export function rollBack(resource: Resource, object: KubeObject, set: ReplicaSet
 }
 
 export function cordon(resource: Resource, node: KubeObject, unschedulable: boolean): Promise<unknown> {
-  return api(pathOf(resource, node), { method: 'PATCH', contentType: strategic, body: { spec: { unschedulable } } });
+  return api(pathOf(resource, node), { method: 'PATCH', contentType: strategic, body: patchOf(node, { unschedulable }) });
 }
 
 /** The pods that a drain evicts: all on the node except DaemonSet pods and mirror pods. */
@@ -70,18 +87,23 @@ export async function drain(
 
   const leaving = await podsToEvict(node);
   for (const [index, { metadata }] of leaving.entries()) {
-    const { name, namespace } = metadata;
+    const { name, namespace, uid } = metadata;
     for (;;) {
       if (signal.aborted)
         return tell(`Stopped after evicting ${index} of ${countText(leaving.length, 'pod')}; the node stays cordoned`);
       tell(`${index + 1} of ${leaving.length}: ${namespace}/${name}`);
       try {
-        const body = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name, namespace } };
+        const body = {
+          apiVersion: 'policy/v1',
+          kind: 'Eviction',
+          metadata: { name, namespace },
+          deleteOptions: { preconditions: { uid } },
+        };
         await api(`${apiPath(pods, namespace, name)}/eviction`, { method: 'POST', body });
         break;
       } catch (error) {
         const code = (error as { code?: number }).code;
-        if (code === 404) break;
+        if (code === 404 || code === 409) break; // The pod is gone, or replaced by one on another node.
         if (code !== 429) throw error;
         tell(`${namespace}/${name} cannot be evicted yet: ${(error as Error).message}`);
         await new Promise((resolve) => setTimeout(resolve, evictionRetryMs));
@@ -118,5 +140,6 @@ export async function runNow(cronJob: KubeObject): Promise<string> {
 }
 
 export function remove(resource: Resource, object: KubeObject): Promise<unknown> {
-  return api(pathOf(resource, object), { method: 'DELETE', body: { propagationPolicy: 'Background' } });
+  const body = { propagationPolicy: 'Background', preconditions: { uid: object.metadata.uid } };
+  return api(pathOf(resource, object), { method: 'DELETE', body });
 }

@@ -7,11 +7,15 @@ import { useEvents } from './summary-tab.tsx';
 export function JourneyTab({ pod }: { readonly pod: KubeObject }) {
   const { namespace = '', uid, resourceVersion } = pod.metadata;
   const steps = journeyOf(pod, useEvents(namespace, uid, resourceVersion));
-  const [chosen, setChosen] = useState(0);
+  // Events arrive late, so a step's number may change.
+  const [chosenKey, setChosenKey] = useState<string>();
+  const keys = steps.map(({ atMs, what }) => `${atMs} ${what}`);
+  const chosen = Math.max(0, keys.indexOf(chosenKey ?? ''));
+  const setChosen = (index: number) => setChosenKey(keys[index]);
   const startMs = steps[0]?.atMs ?? 0;
   const endMs = steps.at(-1)?.atMs ?? 0;
   const lanes = [...new Set(steps.map(({ who }) => who))];
-  const step = steps[Math.min(chosen, steps.length - 1)];
+  const step = steps[chosen];
   const move = (by: number) => setChosen(Math.min(steps.length - 1, Math.max(0, chosen + by)));
 
   return (
@@ -26,7 +30,7 @@ export function JourneyTab({ pod }: { readonly pod: KubeObject }) {
                 one.who !== who ? null : (
                   <button
                     type="button"
-                    key={`${one.atMs} ${one.what}`}
+                    key={keys[index]}
                     class={index === chosen ? 'chosen' : ''}
                     style={{ left: `${(index * 100) / Math.max(1, steps.length)}%` }}
                     title={one.what}

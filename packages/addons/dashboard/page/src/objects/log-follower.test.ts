@@ -49,7 +49,7 @@ test('after an outage, a log continues without a gap or a repeated line, and its
   fetched.mock.mockImplementationOnce(() => Promise.reject(new Error('offline')));
   t.mock.timers.tick(2_000);
   await setImmediate();
-  assert.deepEqual(shownErrors(), ['Cannot read the log: offline']);
+  assert.deepEqual(shownErrors(), ['Cannot read the log: The dashboard’s server cannot be reached.']);
 
   t.mock.timers.tick(2_000);
   const second = await nextSocket();

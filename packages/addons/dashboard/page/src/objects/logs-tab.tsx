@@ -1,6 +1,7 @@
-import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { KubeObject } from '../api/api.ts';
 import { countText, isPods, type Resource, resourceOf } from '../api/resources.ts';
+import { useLoad } from '../api/use-poll.ts';
 import { linesMax, tailLines } from './log-follower.ts';
 import { containing, type LogLine, mergeLines } from './log-lines.ts';
 import { goneLinesMax, goneLogs, type LogQuery, wholeLogs } from './read-logs.ts';
@@ -19,7 +20,6 @@ interface LogsProps {
 interface Reading {
   readonly lines: readonly LogLine[];
   readonly isCut?: boolean;
-  readonly error?: string;
 }
 
 /** Follows, searches and downloads the logs of a pod or of all pods of a workload. */
@@ -32,7 +32,6 @@ function Logs({ pods, resource, object }: LogsProps & { readonly pods: Resource 
   const [search, setSearch] = useState('');
   const [previous, setPrevious] = useState(false);
   const [asksGone, setAsksGone] = useState(false);
-  const [result, setResult] = useState<Reading & { readonly asked: string }>();
   const [saving, setSaving] = useState<string>();
   const { chosen, listError } = usePods(pods, resource, object);
   const { lines, errors } = useLines(pods, chosen, previous);
@@ -48,22 +47,11 @@ function Logs({ pods, resource, object }: LogsProps & { readonly pods: Resource 
   // Only the end of a log is followed, so a search reads all of it again.
   const needsReading = asksGone || search !== '';
   const asked = JSON.stringify([search, previous, asksGone, search !== '' && chosen.map(({ uid }) => uid)]);
-  useEffect(() => {
-    if (!needsReading) return;
-    const stop = new AbortController();
-    const ask = () =>
-      read(search !== '', { pods, search, signal: stop.signal }).then(
-        (found) => setResult({ ...found, asked }),
-        ({ message }: Error) => stop.signal.aborted || setResult({ lines: [], error: message, asked }),
-      );
-    const timer = setTimeout(ask, search === '' ? 0 : typedMs);
-    return () => {
-      clearTimeout(timer);
-      stop.abort();
-    };
-  }, [asked]);
-
-  const reading = needsReading && result?.asked === asked ? result : undefined;
+  const { value: reading, error } = useLoad(needsReading ? asked : undefined, async (signal) => {
+    if (search !== '') await new Promise((resolve) => setTimeout(resolve, typedMs));
+    signal.throwIfAborted();
+    return read(search !== '', { pods, search, signal });
+  });
   const found = useMemo(() => mergeLines(reading?.lines ?? [], containing(lines, search)), [lines, reading, search]);
   const shown = useMemo(() => found.slice(-linesMax), [found]);
 
@@ -83,15 +71,15 @@ function Logs({ pods, resource, object }: LogsProps & { readonly pods: Resource 
   };
 
   const status = () => {
-    if (needsReading && reading === undefined) return 'Reading…';
+    if (needsReading && (reading ?? error) === undefined) return 'Reading…';
     if (found.length > shown.length) return `The newest ${shown.length} of ${found.length} lines`;
     if (search !== '')
-      return `${countText(found.length, 'line')} in ${reading?.error === undefined ? 'the whole log' : 'the end of the log'}`;
+      return `${countText(found.length, 'line')} in ${error === undefined ? 'the whole log' : 'the end of the log'}`;
     return lines.length < tailLines
       ? countText(found.length, 'line')
       : `The newest ${found.length} lines. Search and Save cover the whole log.`;
   };
-  const problems = [reading?.error, listError, saving, ...errors].filter((problem) => problem);
+  const problems = [error?.message, listError, saving, ...errors].filter((problem) => problem);
 
   return (
     <section class="logs">

@@ -1,6 +1,8 @@
-import { useEffect, useState } from 'preact/hooks';
-import { api, type KubeObject } from '../api/api.ts';
+import { useRef } from 'preact/hooks';
+import { ApiError, api, type KubeObject } from '../api/api.ts';
 import { apiPath, isPods, type Resource } from '../api/resources.ts';
+import { useLoad } from '../api/use-poll.ts';
+import { MissingObject } from '../history/missing-object.tsx';
 import { drafts } from '../shell/drafts.ts';
 import { namespaceQuery } from '../shell/namespace-picker.tsx';
 import { currentUrl, Link, listPath, objectPath } from '../shell/routing.tsx';
@@ -27,6 +29,8 @@ const withPods: readonly string[] = ['deployments', 'statefulsets', 'daemonsets'
 /** The tabs that keep their state, and the cursor, when their object is replaced. */
 const editors: readonly string[] = ['yaml', 'values'];
 
+const unwatchedEveryMs = 15_000;
+
 function tabsOf({ group, plural }: Resource): readonly (readonly [id: string, label: string])[] {
   const tabs: [id: string, label: string][] = [['', 'Summary']];
   if (group === '' && plural === 'secrets') tabs.push(['values', 'Values']);
@@ -43,6 +47,11 @@ export function ObjectView({ resource, namespace, name }: ObjectViewProps) {
   // The cast is safe, because the editors of this view store their object there.
   const object = found ?? (drafts.value.get(objectPath(resource, namespace, name, tab))?.base as KubeObject | undefined);
   const isTerminating = object?.metadata.deletionTimestamp !== undefined;
+  const isMissing = error instanceof ApiError && error.code === 404;
+  // A terminal stays, hidden, behind the other tabs of its pod, because its shell ends with it.
+  const terminalUid = useRef<string>(undefined);
+  if (tab === 'terminal') terminalUid.current = found?.metadata.uid;
+
   return (
     <section class="object">
       <header class="bar">
@@ -52,7 +61,7 @@ export function ObjectView({ resource, namespace, name }: ObjectViewProps) {
         {namespace !== undefined && <Link to={listPath(resource, `?ns=${encodeURIComponent(namespace)}`)}>{namespace}</Link>}
         {isTerminating && <span class="problem">Terminating</span>}
         {!isTerminating && isPods(resource) && <PodStatus pods={resource} namespace={namespace} name={name} />}
-        {object !== undefined && <ActionBar resource={resource} object={object} reload={reload} />}
+        {found !== undefined && <ActionBar resource={resource} object={found} reload={reload} />}
       </header>
       <nav class="tabs" aria-label="Views of this object">
         {tabsOf(resource).map(([id, label]) => (
@@ -61,9 +70,13 @@ export function ObjectView({ resource, namespace, name }: ObjectViewProps) {
           </Link>
         ))}
       </nav>
-      {error !== undefined && <p class="problem">{error}</p>}
+      {isMissing && <MissingObject resource={resource} namespace={namespace} name={name} />}
+      {error !== undefined && !isMissing && <p class="problem">{error.message}</p>}
       {object === undefined && error === undefined && <p class="quiet">Loading…</p>}
-      {object !== undefined && (
+      {found !== undefined && found.metadata.uid === terminalUid.current && (
+        <TerminalTab key={found.metadata.uid} pod={found} isShown={tab === 'terminal'} />
+      )}
+      {object !== undefined && tab !== 'terminal' && (
         <Tab
           key={editors.includes(tab) ? tab : `${object.metadata.uid} ${tab}`}
           tab={tab}
@@ -93,8 +106,6 @@ function Tab({ tab, resource, object, reload }: TabProps) {
       return <RevisionsTab resource={resource} object={object} />;
     case 'values':
       return <SecretTab resource={resource} object={object} reload={reload} />;
-    case 'terminal':
-      return <TerminalTab pod={object} />;
     case 'journey':
       return <JourneyTab pod={object} />;
     default:
@@ -107,21 +118,10 @@ function useObject({ resource, namespace, name }: ObjectViewProps) {
   const table = useLiveTable(resource, namespace);
   const row = [...table.rows.values()].find(({ object: { metadata } }) => metadata.name === name);
   const revision = row?.object.metadata.resourceVersion;
-  const [object, setObject] = useState<KubeObject>();
-  const [error, setError] = useState<string>();
-  const [asked, setAsked] = useState(0);
   const path = apiPath(resource, namespace, name);
-  // Fetch again when the resourceVersion changes or `reload` is called.
-  useEffect(() => {
-    const stop = new AbortController();
-    api(path, { signal: stop.signal }).then(
-      (found) => {
-        setObject(found);
-        setError(undefined);
-      },
-      (failure: Error) => stop.signal.aborted || setError(failure.message),
-    );
-    return () => stop.abort();
-  }, [path, revision, asked]);
-  return { object, error, reload: () => setAsked((times) => times + 1) };
+  const everyMs = table.error.value === undefined ? Infinity : unwatchedEveryMs;
+  // The row of a deleted object has no revision, and neither has one that is not loaded yet.
+  const seen = `${revision} ${table.loaded.value} ${everyMs}`;
+  const { value: object, error, refresh: reload } = useLoad(path, (signal) => api(path, { signal }), everyMs, seen);
+  return { object, error, reload };
 }

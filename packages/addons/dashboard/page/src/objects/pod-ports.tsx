@@ -1,7 +1,8 @@
-import { useEffect, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import { fetchFromServer, type KubeObject } from '../api/api.ts';
 import type { Resource } from '../api/resources.ts';
-import { currentUrl } from '../shell/routing.tsx';
+import { useLoad } from '../api/use-poll.ts';
+import { pathParts } from '../shell/routing.tsx';
 import { portsOf, whyNoPodPages } from './web-ports.ts';
 
 /** Links that open a port's web page in a new tab. */
@@ -53,14 +54,11 @@ export function Ports({ resource, object }: { readonly resource: Resource; reado
 
 /** The view that a port link opens. It asks the dashboard's server to proxy the port, then redirects to the proxy's URL. */
 export function OpenPort() {
-  const [error, setError] = useState<string>();
-  const [, , plural, namespace = '', name = '', port = ''] = currentUrl.value.pathname.split('/').map(decodeURIComponent);
-  useEffect(() => {
+  const [, plural, namespace = '', name = '', port = ''] = pathParts() ?? [];
+  const { error } = useLoad('page', async (signal) => {
     const body = { namespace, [plural === 'services' ? 'service' : 'pod']: name, port: Number(port) };
-    fetchFromServer<{ name: string; key: string }>('/pod-pages', { method: 'POST', body }).then(
-      (page) => location.replace(`http://${page.name}.localhost:${location.port || 80}/.flotilla/${page.key}`),
-      (failure: Error) => setError(failure.message),
-    );
-  }, []);
-  return error === undefined ? <p class="quiet">{`Opening port ${port} of ${name}…`}</p> : <p class="problem">{error}</p>;
+    const page = await fetchFromServer<{ name: string; key: string }>('/pod-pages', { method: 'POST', body, signal });
+    location.replace(`http://${page.name}.localhost:${location.port || 80}/.flotilla/${page.key}`);
+  });
+  return error === undefined ? <p class="quiet">{`Opening port ${port} of ${name}…`}</p> : <p class="problem">{error.message}</p>;
 }

@@ -1,12 +1,11 @@
-import { useEffect, useState } from 'preact/hooks';
 import { api, type KubeObject } from '../api/api.ts';
 import { isPods, type Resource } from '../api/resources.ts';
+import { useLoad } from '../api/use-poll.ts';
 import { EventList } from '../cluster/overview.tsx';
 import { Why } from '../cluster/why.tsx';
 import { Age } from '../shell/age-text.tsx';
 import { Link, objectPath } from '../shell/routing.tsx';
 import { NodeUsage, PodUsage } from '../usage/usage.tsx';
-import { useTick } from '../use-now.ts';
 import { ContentSummary } from './content-summary.tsx';
 import { timeOf } from './journey.ts';
 import { Containers } from './pod-containers.tsx';
@@ -158,15 +157,9 @@ function Events({ object: { metadata } }: { readonly object: KubeObject }) {
 
 /** The events of one object, newest first. */
 export function useEvents(namespace: string, uid: string, revision: string | undefined): readonly KubeObject[] {
-  const [events, setEvents] = useState<readonly KubeObject[]>([]);
-  const tick = useTick(eventsEveryMs);
-  // Also reload when the object changes, since there are probably new events.
-  useEffect(() => {
-    const path = `/api/v1/namespaces/${namespace}/events?fieldSelector=involvedObject.uid=${uid}`;
-    api<{ items: readonly KubeObject[] }>(path).then(
-      ({ items }) => setEvents([...items].sort((a, b) => timeOf(b) - timeOf(a))),
-      () => {}, // the user may be allowed to read the object but not its events
-    );
-  }, [namespace, uid, revision, tick]);
-  return events;
+  const path = `/api/v1/namespaces/${namespace}/events?fieldSelector=involvedObject.uid=${uid}`;
+  const load = async (signal: AbortSignal) =>
+    (await api<{ items: readonly KubeObject[] }>(path, { signal })).items.toSorted((a, b) => timeOf(b) - timeOf(a));
+  // A change of the object probably comes with new events. The user may be allowed to read the object, but not those.
+  return useLoad(path, load, eventsEveryMs, revision).value ?? [];
 }

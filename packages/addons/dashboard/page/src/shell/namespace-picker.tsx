@@ -2,6 +2,7 @@ import { signal } from '@preact/signals';
 import { useLayoutEffect } from 'preact/hooks';
 import { type Resource, resourceOf } from '../api/resources.ts';
 import { scope } from '../api/scope.ts';
+import { deletionsIn, minutesMax, useChanges } from '../history/changes.ts';
 import { useLiveTable } from '../tables/use-live-table.ts';
 import { currentUrl, setQuery } from './routing.tsx';
 
@@ -26,10 +27,12 @@ export function namespaceQuery(): string {
 interface PickerProps {
   /** The namespace to use if the user has selected none. Default: all namespaces. */
   readonly fallback?: string | undefined;
+  /** Also offers the namespaces that were deleted lately, for a view of the past. */
+  readonly withDeleted?: boolean | undefined;
 }
 
 /** Selects the `ns` parameter of the URL. */
-export function NamespacePicker({ fallback }: PickerProps) {
+export function NamespacePicker({ fallback, withDeleted }: PickerProps) {
   const namespace = selectedNamespace();
   useLayoutEffect(() => {
     lastNamespace.value = namespace;
@@ -37,30 +40,39 @@ export function NamespacePicker({ fallback }: PickerProps) {
   const resource = resourceOf('', 'namespaces');
   const own = scope.value?.namespaces ?? [];
   if (own.length > 0) return <Choice selected={namespace} names={own} />;
-  return resource === undefined ? null : <Choices resource={resource} fallback={fallback} />;
+  return resource === undefined ? null : <Choices resource={resource} fallback={fallback} withDeleted={withDeleted} />;
 }
 
 function select({ currentTarget }: { readonly currentTarget: { readonly value: string } }): void {
   setQuery({ ns: currentTarget.value.trim() });
 }
 
-function Choices({ resource, fallback }: PickerProps & { readonly resource: Resource }) {
+function Choices({ resource, fallback, withDeleted }: PickerProps & { readonly resource: Resource }) {
   const table = useLiveTable(resource);
+  const past = useChanges(withDeleted && table.loaded.value ? { minutes: minutesMax, resource } : undefined, table.rows.size);
   const selected = selectedNamespace() || (fallback ?? '');
   // Fall back to a text input for a user who may list neither namespaces nor the pods of any.
   if (!table.loaded.value && table.error.value !== undefined)
     return <input key={selected} aria-label="Namespace" placeholder="Namespace" defaultValue={selected} onChange={select} />;
+  const names = [...table.rows.values()].map(({ object }) => object.metadata.name);
+  const deleted = deletionsIn(past.value).flatMap(({ before }) => before?.metadata.name ?? []);
   return (
-    <Choice selected={selected} names={[fallback ?? '', ...[...table.rows.values()].map(({ object }) => object.metadata.name)]} />
+    <Choice selected={selected} names={[fallback ?? '', ...names]} deleted={deleted.filter((name) => !names.includes(name))} />
   );
 }
 
-function Choice({ selected, names }: { readonly selected: string; readonly names: readonly string[] }) {
+interface ChoiceProps {
+  readonly selected: string;
+  readonly names: readonly string[];
+  readonly deleted?: readonly string[];
+}
+
+function Choice({ selected, names, deleted = [] }: ChoiceProps) {
   return (
     <select aria-label="Namespace" value={selected} onChange={select}>
-      {[...new Set([selected, ...names])].sort().map((name) => (
+      {[...new Set([selected, ...names, ...deleted])].sort().map((name) => (
         <option key={name} value={name}>
-          {name || 'All namespaces'}
+          {deleted.includes(name) ? `${name} (deleted)` : name || 'All namespaces'}
         </option>
       ))}
     </select>

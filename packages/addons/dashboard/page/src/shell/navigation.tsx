@@ -46,6 +46,7 @@ export function Navigation({ isOpen }: { readonly isOpen: boolean }) {
   const daily = Object.values(sections).flat().filter(isDaily);
   const rest = resources.value.filter(({ group, plural }) => !daily.some(([g, p]) => g === group && p === plural));
   const groups = [...new Set(rest.map(({ group }) => group))].sort();
+  const isOnChanges = currentUrl.value.pathname === '/changes';
 
   return (
     <nav class={isOpen ? 'side open' : 'side'} aria-label="Main">
@@ -59,7 +60,7 @@ export function Navigation({ isOpen }: { readonly isOpen: boolean }) {
       <Link to={`/applications${namespaceQuery()}`} current={currentUrl.value.pathname.startsWith('/applications')}>
         Applications
       </Link>
-      <Link to="/changes" current={currentUrl.value.pathname === '/changes'}>
+      <Link to={`/changes${isOnChanges ? currentUrl.value.search : ''}`} current={isOnChanges}>
         Changes
       </Link>
       {Object.entries(sections).map(([title, kinds]) => (

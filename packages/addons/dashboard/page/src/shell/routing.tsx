@@ -4,16 +4,28 @@ import type { Resource } from '../api/resources.ts';
 
 /** The current URL. Routing uses the History API, so the back button and deep links work. */
 export const currentUrl = signal(new URL(location.href));
+/** Counts navigations, including those to the current URL. */
+export const visits = signal(0);
 
 addEventListener('popstate', () => {
   currentUrl.value = new URL(location.href);
 });
+
+/** The decoded segments of the current path, or undefined if it is malformed. */
+export function pathParts(): readonly string[] | undefined {
+  try {
+    return currentUrl.value.pathname.split('/').slice(1).map(decodeURIComponent);
+  } catch {
+    return undefined;
+  }
+}
 
 export function navigate(path: string, how: 'push' | 'replace' = 'push'): void {
   const url = new URL(path, location.href);
   if (how === 'push') history.pushState(null, '', url);
   else history.replaceState(null, '', url);
   currentUrl.value = url;
+  visits.value += 1;
 }
 
 /** Updates the URL's query parameters. An empty value removes its parameter. */

@@ -43,7 +43,7 @@ interface Hit {
 export function Search() {
   const [text, setText] = useState('');
   const [isOpen, setOpen] = useState(false);
-  const [chosen, setChosen] = useState(0);
+  const [chosenPath, setChosenPath] = useState<string>();
   const input = useRef<HTMLInputElement>(null);
 
   useEffect(() => {
@@ -74,7 +74,10 @@ export function Search() {
     };
   }, [isOpen, resources.value, scope.value, only]);
 
-  const hits = isOpen && text !== '' ? hitsOf(text.toLowerCase(), found) : [];
+  const wanted = isOpen ? text.trim().toLowerCase() : '';
+  const hits = wanted === '' ? [] : hitsOf(wanted, found);
+  // The first result is chosen until the user chooses another. If that one disappears, none is.
+  const chosen = chosenPath === undefined ? 0 : hits.findIndex(({ path }) => path === chosenPath);
   const open = (hit: Hit | undefined) => {
     if (hit === undefined) return;
     navigate(hit.path);
@@ -85,7 +88,7 @@ export function Search() {
     const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
     if (step !== undefined) {
       event.preventDefault();
-      setChosen(Math.min(hits.length - 1, Math.max(0, chosen + step)));
+      setChosenPath(hits[Math.min(hits.length - 1, Math.max(0, chosen + step))]?.path);
     } else if (event.key === 'Enter') open(hits[chosen]);
     else if (event.key === 'Escape') input.current?.blur();
   };
@@ -103,10 +106,15 @@ export function Search() {
         onBlur={() => setOpen(false)}
         onInput={(event) => {
           setText(event.currentTarget.value);
-          setChosen(0);
+          setChosenPath(undefined);
         }}
         onKeyDown={onKeyDown}
       />
+      {wanted !== '' && hits.length === 0 && (
+        <p id="hits" class="quiet" role="status">
+          {emptyText(found)}
+        </p>
+      )}
       {hits.length > 0 && (
         // A press must leave the focus in the box: otherwise the results close before the click ends.
         <div id="hits" role="listbox" aria-label="Search results" onMouseDown={(event) => event.preventDefault()}>
@@ -126,6 +134,13 @@ export function Search() {
       )}
     </div>
   );
+}
+
+function emptyText(tables: readonly LiveTable[]): string {
+  const missing = tables.filter(({ loaded }) => !loaded.value);
+  if (missing.some(({ error }) => error.value === undefined)) return 'Searching…';
+  const titles = new Set(missing.map(({ resource }) => titleOf(resource)));
+  return titles.size === 0 ? 'No results' : `No results. Could not search ${[...titles].join(', ')}.`;
 }
 
 function hitsOf(text: string, tables: readonly LiveTable[]): readonly Hit[] {

@@ -118,7 +118,7 @@ function List({ resource, namespace, table, atMs, moment, notice }: ShownListPro
         <span class="quiet" role="status">
           {statusText(table, rows.length)}
         </span>
-        {resource.namespaced && <NamespacePicker />}
+        {resource.namespaced && <NamespacePicker withDeleted={atMs !== undefined} />}
         <input
           type="search"
           placeholder="Filter: words, app=web"
@@ -151,10 +151,10 @@ function List({ resource, namespace, table, atMs, moment, notice }: ShownListPro
           </thead>
           <tbody>
             <tr style={{ height: `${window.first * rowPixels}px` }} />
-            {shown.map((row, offset) => (
+            {shown.map((row) => (
               <ListRow
-                // Recycles DOM rows: one that scrolls out at one end is reused at the other.
-                key={(window.first + offset) % window.count}
+                // A link that has the focus, or is being pressed, must stay that of its object.
+                key={row.object.metadata.uid}
                 row={row}
                 resource={resource}
                 columns={columns}
@@ -162,7 +162,7 @@ function List({ resource, namespace, table, atMs, moment, notice }: ShownListPro
                 spans={spans}
                 nowMs={atMs ?? nowMs}
                 problem={problemOf(resource.plural, table.columns, row)}
-                isChosen={window.first + offset === chosen}
+                isChosen={row.object.metadata.uid === chosen}
               />
             ))}
             <tr style={{ height: `${Math.max(0, rows.length - window.first - window.count) * rowPixels}px` }} />
@@ -174,10 +174,10 @@ function List({ resource, namespace, table, atMs, moment, notice }: ShownListPro
   );
 }
 
-/** Tracks which rows are in view, and which one the keyboard has chosen. */
+/** Tracks which rows are in view, and the UID of the one that the keyboard has chosen. */
 function useScrolling(rows: readonly Row[], rowPixels: number, open: (row: Row) => void) {
   const [window, setWindow] = useState({ first: 0, count: 60 });
-  const [chosen, setChosen] = useState(-1);
+  const [chosen, setChosen] = useState<string>();
   const scroller = useRef<HTMLDivElement>(null);
 
   const measure = () => {
@@ -192,13 +192,14 @@ function useScrolling(rows: readonly Row[], rowPixels: number, open: (row: Row) 
 
   const onKeyDown = (event: KeyboardEvent) => {
     const step = { ArrowDown: 1, j: 1, ArrowUp: -1, k: -1 }[event.key];
-    const row = rows[chosen];
+    const index = rows.findIndex(({ object }) => object.metadata.uid === chosen);
+    const row = rows[index];
     if (event.key === 'Enter' && row !== undefined && event.target === scroller.current) open(row);
     if (step === undefined) return;
 
     event.preventDefault();
-    const next = Math.min(rows.length - 1, Math.max(0, chosen + step));
-    setChosen(next);
+    const next = Math.min(rows.length - 1, Math.max(0, index + step));
+    setChosen(rows[next]?.object.metadata.uid);
     const top = next * rowPixels;
     const element = scroller.current;
     if (element !== null && (top < element.scrollTop || top > element.scrollTop + element.clientHeight - 3 * rowPixels))

@@ -1,13 +1,20 @@
 import { parseJson } from '@flotilla/api';
 import { timerMsMax } from '@flotilla/base';
 import { signal } from '@preact/signals';
-import { ApiError, socket } from '../api/api.ts';
+import { ApiError, retryDelayMs, socket } from '../api/api.ts';
+import { clusterNowMs } from '../api/cluster-clock.ts';
 import { apiPath, isPods, type Resource } from '../api/resources.ts';
+import { setStale } from '../api/stale-data.ts';
 import { withCrashStatus } from './crash-status.ts';
 import { eventTable, readTable, type TableEvent } from './table-pages.ts';
 import type { Column, Row, ShownTable, Table } from './table-rows.ts';
 
-const retryMs = { first: 500, last: 15_000 } as const;
+/** The pause before a watch that has ended is resumed. */
+const resumeMs = 500;
+/** After this many watches that did not open, the table is listed again. That keeps it current, or shows the reason. */
+const rejectedWatchesMax = 2;
+/** The API server sends a bookmark every minute, so a watch that is silent for this long has lost its connection. */
+const silenceMs = 150_000;
 /** A table stays live for this long after its last view has closed, so that going back to a long list does not load it again. */
 const lingerMs = 30_000;
 
@@ -33,6 +40,8 @@ export class LiveTable implements ShownTable {
   #linger: ReturnType<typeof setTimeout> | undefined;
   #frame = 0;
   #failures = 0;
+  /** The browser's time at which the rows were last known to be current. */
+  #currentMs: number | undefined;
 
   constructor(resource: Resource, namespace: string) {
     this.resource = resource;
@@ -44,7 +53,7 @@ export class LiveTable implements ShownTable {
    * @returns a function that unsubscribes
    */
   use(): () => void {
-    // A refusal ends the retries, so the next view starts over.
+    // Start over, so that a new view does not wait for the next retry.
     if (this.#users++ === 0 && this.error.peek() !== undefined) this.#forget();
     clearTimeout(this.#linger);
     if (this.#stop === undefined) {
@@ -52,8 +61,14 @@ export class LiveTable implements ShownTable {
       void this.#run(this.#stop.signal);
     }
     return () => {
-      if (--this.#users === 0) this.#linger = setTimeout(() => this.#forget(), lingerMs);
+      if (--this.#users > 0) return;
+      this.#setStale(false);
+      this.#linger = setTimeout(() => this.#forget(), lingerMs);
     };
+  }
+
+  #setStale(isStale: boolean): void {
+    setStale(this, isStale && this.#users > 0 ? this.#currentMs : undefined);
   }
 
   /** Drops the rows with the watch. Stale rows would look current, and move under the pointer once a new watch catches up. */
@@ -63,6 +78,7 @@ export class LiveTable implements ShownTable {
     this.#socket?.close();
     this.#revision = '';
     this.#failures = 0;
+    this.#currentMs = undefined;
     this.isForbidden = false;
     this.rows.clear();
     this.loaded.value = false;
@@ -72,23 +88,33 @@ export class LiveTable implements ShownTable {
 
   async #run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      try {
-        if (this.#revision === '') await this.#list(signal);
-        if (this.resource.verbs.includes('watch')) {
-          await this.#watch(signal);
-          this.#failures = 0;
-        } else this.#revision = ''; // It is listed again instead, at growing intervals.
-      } catch (error) {
-        if (signal.aborted) return;
+      const delayMs = await this.#follow(signal).catch((error: unknown) => {
+        if (signal.aborted) return 0;
         this.isForbidden = error instanceof ApiError && error.code === 403;
         this.error.value = error instanceof Error ? error.message : String(error);
-        // Stop, because a retry would fail in the same way.
-        if (error instanceof ApiError && [401, 403, 404].includes(error.code)) return;
         this.#revision = '';
-      }
-      const delay = Math.min(retryMs.last, retryMs.first * 2 ** this.#failures++);
-      await new Promise((resolve) => setTimeout(resolve, delay));
+        this.#setStale(true);
+        const hasExpired = error instanceof ApiError && error.code === 410;
+        return retryDelayMs(hasExpired ? undefined : error, this.#failures++);
+      });
+      await new Promise((resolve) => setTimeout(resolve, delayMs));
     }
+  }
+
+  /** @returns the pause before the next attempt */
+  async #follow(signal: AbortSignal): Promise<number> {
+    if (this.#revision === '') await this.#list(signal);
+    const isWatchable = this.resource.verbs.includes('watch');
+    const wasOpen = isWatchable && (await this.#watch(signal));
+    if (signal.aborted) return 0;
+    if (wasOpen) {
+      this.#failures = 0;
+      return resumeMs;
+    }
+
+    this.#setStale(isWatchable);
+    if (!isWatchable || this.#failures >= rejectedWatchesMax) this.#revision = '';
+    return retryDelayMs(undefined, this.#failures++);
   }
 
   async #list(signal: AbortSignal): Promise<void> {
@@ -112,6 +138,9 @@ export class LiveTable implements ShownTable {
       this.#changed();
     });
     for (const uid of this.rows.keys()) if (!seen.has(uid)) this.rows.delete(uid);
+    this.#currentMs = Date.now();
+    this.#setStale(false);
+    this.isForbidden = false;
     this.error.value = undefined;
     this.loaded.value = true;
     this.#changed();
@@ -119,20 +148,36 @@ export class LiveTable implements ShownTable {
 
   /**
    * Watches until the connection closes.
+   * @returns whether it had opened
    * @throws ApiError on an ERROR event, such as an expired resourceVersion, which requires a new
    *   list
    */
-  #watch(signal: AbortSignal): Promise<void> {
+  #watch(signal: AbortSignal): Promise<boolean> {
     const query = new URLSearchParams({ watch: '1', allowWatchBookmarks: 'true', resourceVersion: this.#revision });
     if (isPods(this.resource)) query.set('includeObject', 'Object');
     return new Promise((resolve, reject) => {
-      if (signal.aborted) return resolve();
+      if (signal.aborted) return resolve(false);
       const opened = socket(`/table${apiPath(this.resource, this.namespace)}?${query}`);
       this.#socket = opened;
+      let wasOpen = false;
+      let silence: ReturnType<typeof setTimeout> | undefined;
+      const expectMore = () => {
+        clearTimeout(silence);
+        silence = setTimeout(() => {
+          // A dead connection takes long to close.
+          Object.assign(opened, { onmessage: null, onclose: null }).close();
+          resolve(wasOpen);
+        }, silenceMs);
+      };
+      expectMore();
       opened.onopen = () => {
+        wasOpen = true;
+        this.#setStale(false);
         this.error.value = undefined;
       };
       opened.onmessage = ({ data }: MessageEvent<string | ArrayBuffer>) => {
+        expectMore();
+        this.#currentMs = Date.now();
         const text = typeof data === 'string' ? data : new TextDecoder().decode(data);
         const event = parseJson(text) as TableEvent; // The cast is safe, because the watch requested the Table format.
         if (event.type === 'ERROR') {
@@ -140,7 +185,11 @@ export class LiveTable implements ShownTable {
           opened.close();
         } else this.#apply(event.type, eventTable(event.object));
       };
-      opened.onclose = () => resolve();
+      opened.onclose = () => {
+        clearTimeout(silence);
+        if (wasOpen && !signal.aborted) this.#currentMs = Date.now();
+        resolve(wasOpen);
+      };
     });
   }
 
@@ -158,7 +207,7 @@ export class LiveTable implements ShownTable {
 
   #set(received: Row): void {
     const { uid } = received.object.metadata;
-    const { row, untilMs } = isPods(this.resource) ? withCrashStatus(this.columns, received, Date.now()) : { row: received };
+    const { row, untilMs } = isPods(this.resource) ? withCrashStatus(this.columns, received, clusterNowMs()) : { row: received };
     this.rows.set(uid, row);
     if (untilMs === undefined) return;
 
@@ -169,7 +218,7 @@ export class LiveTable implements ShownTable {
         this.#set(received);
         this.#changed();
       },
-      Math.min(untilMs - Date.now(), timerMsMax),
+      Math.min(untilMs - clusterNowMs(), timerMsMax),
     );
   }
 

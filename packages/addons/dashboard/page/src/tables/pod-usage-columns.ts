@@ -1,8 +1,8 @@
 import { parseQuantity } from '@flotilla/api';
 import { mebibytesQuantity } from '@flotilla/base';
 import { useMemo } from 'preact/hooks';
-import type { ObjectMeta } from '../api/api.ts';
-import { isDenied, usePoll } from '../api/use-poll.ts';
+import { fetchFromServer, type ObjectMeta } from '../api/api.ts';
+import { isDenied, useLoad } from '../api/use-poll.ts';
 import { noMetricsText } from '../usage/usage-values.ts';
 import type { Column, Row, ShownTable } from './table-rows.ts';
 
@@ -35,8 +35,10 @@ export function useUsageColumns(
 ): { readonly table: ShownTable; readonly notice: string | undefined } {
   const scope = namespace === '' ? '' : `/namespaces/${encodeURIComponent(namespace)}`;
   const path = isOfPods ? `/k8s/apis/metrics.k8s.io/v1beta1${scope}/pods` : undefined;
-  const { value, error: failure } = usePoll<{ readonly items: readonly PodMetrics[] }>(path, everyMs);
-  const items = failure === undefined ? value?.items : undefined;
+  // A failure counts as a result, because the columns then give way to a notice, and no old value stays.
+  const load = (signal: AbortSignal): Promise<{ readonly items?: readonly PodMetrics[]; readonly failure?: unknown }> =>
+    fetchFromServer<{ readonly items: readonly PodMetrics[] }>(path ?? '', { signal }).catch((failure: unknown) => ({ failure }));
+  const { items, failure } = useLoad(path, load, everyMs).value ?? {};
   const measured = useMemo(
     // Rows are immutable, so only those that changed are extended again.
     () =>

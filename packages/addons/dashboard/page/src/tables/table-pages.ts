@@ -1,4 +1,5 @@
 import { fetchFromServer, type ObjectMeta } from '../api/api.ts';
+import { clusterNowMs } from '../api/cluster-clock.ts';
 import { apiPath, isPods, type Resource } from '../api/resources.ts';
 import { mayBeCrashing } from './crash-status.ts';
 import type { Row, Table } from './table-rows.ts';
@@ -31,7 +32,7 @@ function asTable(response: SentTable | PlainList): Table {
     return asTable({ ...response, columnDefinitions: [{ name: 'Name', type: 'string', priority: 0 }], rows });
   }
 
-  const receivedMs = Date.now();
+  const receivedMs = clusterNowMs();
   const rows = (response.rows ?? []).map(({ cells, object }) => ({ cells: cells ?? [], object: withUid(object), receivedMs }));
   return { ...response, rows };
 }

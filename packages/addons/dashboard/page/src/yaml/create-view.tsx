@@ -67,9 +67,14 @@ export function CreateView() {
 
 function Result({ result, dryRun }: { readonly result: CreateResult; readonly dryRun: boolean }) {
   if ('error' in result) return <p class="problem">{result.error}</p>;
-  const { resource, object, warnings } = result;
-  const { namespace, name } = object.metadata;
-  const title = `${resource.kind} ${namespace === undefined ? name : `${namespace}/${name}`}`;
+  const { namespace, name } = result.object.metadata;
+  const title = `${result.object.kind} ${namespace === undefined ? name : `${namespace}/${name}`}`;
+  if ('needs' in result) {
+    const { kind, metadata } = result.needs;
+    return <p>{`${title} can be created. Some checks have to wait until ${kind} ${metadata.name} exists.`}</p>;
+  }
+
+  const { resource, warnings } = result;
   return (
     <p>
       {dryRun ? title : <Link to={objectPath(resource, namespace, name)}>{title}</Link>}

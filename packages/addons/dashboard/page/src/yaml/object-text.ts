@@ -1,4 +1,5 @@
 import type { KubeObject } from '../api/api.ts';
+import { codeFailed } from '../shell/lost-code.ts';
 
 const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
 
@@ -6,7 +7,7 @@ const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
 export async function objectText({ apiVersion, kind, metadata, ...rest }: KubeObject): Promise<string> {
   const { managedFields: _, generation: _generation, ...shown } = metadata;
   const { [lastApplied]: _applied, ...annotations } = metadata.annotations ?? {};
-  const { stringifyYaml } = await import('@flotilla/yaml');
+  const { stringifyYaml } = await import('@flotilla/yaml').catch(codeFailed);
   const readable = { ...shown, ...(metadata.annotations !== undefined && { annotations }) };
   return stringifyYaml({ apiVersion, kind, metadata: readable, ...rest }, { sortKeys: false });
 }

@@ -33,6 +33,7 @@ function documentOf({ group, version }: Resource): Promise<Document> {
   if (document === undefined) {
     document = api<Document>(path);
     documents.set(path, document);
+    document.catch(() => documents.delete(path)); // The next use retries.
   }
   return document;
 }

@@ -1,5 +1,6 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { type Resource, resourceInVersion } from '../api/resources.ts';
+import { codeFailed } from '../shell/lost-code.ts';
 import type { Editor } from './editor.ts';
 import { type Field, type KindSchema, schemaOf, walk } from './schema.ts';
 import { typeField } from './yaml-documents.ts';
@@ -32,10 +33,10 @@ export function YamlEditor({ resource, loaded, isReadOnly = false, onChange }: Y
     const onCursor = (path: readonly string[], kind: KindSchema | undefined) =>
       setField(kind && path.length > 0 ? walk(kind.schemas, kind.root, path) : undefined);
     const options = { text: loaded.text, schemaFor, onChange: (text: string) => changed.current(text), onCursor };
-    const opened = import('./editor.ts').then(({ openEditor }) =>
-      host.current === null ? undefined : openEditor(host.current, options),
-    );
-    opened.then(setEditor, () => setError('The editor failed to load. Reload the page.'));
+    const opened = import('./editor.ts')
+      .catch(codeFailed)
+      .then(({ openEditor }) => (host.current === null ? undefined : openEditor(host.current, options)));
+    opened.then(setEditor, ({ message }: Error) => setError(message));
     return () =>
       void opened.then(
         (one) => one?.destroy(),

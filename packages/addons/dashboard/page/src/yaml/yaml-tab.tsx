@@ -56,6 +56,7 @@ export function YamlTab({ resource, object, reload }: YamlTabProps) {
   const draft = draftAt<Edit>(place);
   // What was last put into the editor.
   const [loaded, setLoaded] = useState(draft);
+  const [loadError, setLoadError] = useState<Error>();
   const [outcome, setOutcome] = useState<Outcome>();
   const [unapplied, setUnapplied] = useState<readonly DiffLine[]>();
   const isApplying = draft?.isApplying === true;
@@ -64,9 +65,9 @@ export function YamlTab({ resource, object, reload }: YamlTabProps) {
 
   // Load each new version of the object into the editor, unless the user has changed the text.
   useEffect(() => {
-    void uneditedOf(object).then((next) => draftAt(place) === undefined && setLoaded(next));
+    uneditedOf(object).then((next) => draftAt(place) === undefined && setLoaded(next), setLoadError);
   }, [resourceVersion, awaitsEarlierApply]);
-  if (loaded === undefined) return <p class="quiet">Loading…</p>;
+  if (loaded === undefined) return <p class={loadError ? 'problem' : 'quiet'}>{loadError?.message ?? 'Loading…'}</p>;
 
   const keep = (content: Edit) => setDraft(place, { title: `${resource.kind} ${name}`, base: content.base, content });
   const edit = (text: string) => {
