@@ -143,32 +143,32 @@ test('a page whose code fails to load reloads', slow, async (t) => {
 test('Enter opens the row or the search result that was chosen, after another has appeared before it', async (t) => {
   const user = await visitor(t, 'keys');
   const { page } = user;
-  await user.apply(configMap('b-prices'), configMap('c-prices'));
+  await user.apply(configMap('b-fares'), configMap('c-fares'));
   await user.open('/list/core/v1/configmaps?ns=keys');
-  await user.link('b-prices').waitFor();
+  await user.link('b-fares').waitFor();
   await page.locator('.rows').press('j');
-  await user.apply(configMap('a-prices'));
-  await user.link('a-prices').waitFor();
+  await user.apply(configMap('a-fares'));
+  await user.link('a-fares').waitFor();
   await page.keyboard.press('Enter');
-  await page.getByRole('heading', { name: 'ConfigMap b-prices' }).waitFor();
+  await page.getByRole('heading', { name: 'ConfigMap b-fares' }).waitFor();
 
   await page.goBack();
-  await user.link('a-prices').focus();
-  await user.apply(configMap('0-prices'));
-  await user.link('0-prices').waitFor();
+  await user.link('a-fares').focus();
+  await user.apply(configMap('0-fares'));
+  await user.link('0-fares').waitFor();
   await page.keyboard.press('Enter');
-  await page.getByRole('heading', { name: 'ConfigMap a-prices' }).waitFor();
+  await page.getByRole('heading', { name: 'ConfigMap a-fares' }).waitFor();
 
-  await page.getByLabel('Find anything').fill('prices ');
-  await page.getByRole('option', { name: 'c-prices' }).waitFor();
-  for (const name of ['a-prices', 'b-prices']) {
+  await page.getByLabel('Find anything').fill('fares ');
+  await page.getByRole('option', { name: 'c-fares' }).waitFor();
+  for (const name of ['a-fares', 'b-fares']) {
     await page.keyboard.press('ArrowDown');
     await page.getByRole('option', { name, selected: true }).waitFor();
   }
-  await user.apply(configMap('prices'));
-  await page.getByRole('option', { name: 'ConfigMap prices' }).waitFor();
+  await user.apply(configMap('fares'));
+  await page.getByRole('option', { name: 'ConfigMap fares' }).waitFor();
   await page.keyboard.press('Enter');
-  await page.getByRole('heading', { name: 'ConfigMap b-prices' }).waitFor();
+  await page.getByRole('heading', { name: 'ConfigMap b-fares' }).waitFor();
 
   await page.getByLabel('Find anything').fill('nothing-like-this');
   await user.sees(/^No results$/);
@@ -199,7 +199,8 @@ test('Delete and Scale spare an object that has replaced the one that was shown'
 
   user.page.once('dialog', (dialog) => void dialog.accept());
   await user.button('Delete').click();
-  await user.sees('No Deployments');
+  await user.page.getByRole('heading', { name: 'Deployments' }).waitFor();
+  await assert.rejects(send(user, 'GET', path), { code: 404 });
 });
 
 test('Drain evicts the pods that it has listed, and spares one that has replaced them', slow, async (t) => {

@@ -83,7 +83,7 @@ function List({ resource, namespace, table, atMs, moment, notice }: ShownListPro
     const by = order === undefined ? byDefault : [order.column, ...byDefault];
     const durationOf = (row: Row, column: number) => durationMsOf(table.columns, row, column, nowMs);
     return sorted(matching([...table.rows.values()], filter), by, order?.descending ?? false, durationOf);
-  }, [table, table.version.value, filter, order, showsNamespace, nameColumn]);
+  }, [table, table.version.value, table.loaded.value, filter, order, showsNamespace, nameColumn]);
   const { widths, spans, rowPixels } = useMemo(() => {
     if (isPhone) {
       // Each value but the name follows its title.
