@@ -140,7 +140,7 @@ test('a page whose code fails to load reloads', slow, async (t) => {
   await user.sees('kind: ConfigMap');
 });
 
-test('Enter opens the row or the search result that was chosen, after another has appeared before it', async (t) => {
+test('Enter opens the row or the search result that was chosen, after another has appeared before it', slow, async (t) => {
   const user = await visitor(t, 'keys');
   const { page } = user;
   await user.apply(configMap('b-fares'), configMap('c-fares'));

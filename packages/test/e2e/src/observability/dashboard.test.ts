@@ -382,6 +382,7 @@ describe('the dashboard in a real browser', () => {
         const old = await cluster.leader('store');
         await leaderOnMap(old.name).click();
         await page.getByRole('button', { name: `Kill ${old.name}` }).click();
+        await page.mouse.move(0, 0); // The pressed buttons stay above the map until the pointer leaves.
         await eventually('the killed member restarts', () =>
           cluster.process(({ name, restarts, healthy }) => name === old.name && restarts > old.restarts && healthy),
         );
