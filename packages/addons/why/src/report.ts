@@ -2,6 +2,7 @@ import { apiVersionOf, type Persisted, type Pod, type ResourceNames, resourceTyp
 import { errorMessage } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { analyseCluster, analyseInfrastructure, analyseObject, analysers } from './analysers.ts';
+import { type ApplicationFindings, byApplication } from './applications.ts';
 import { analyseConnection } from './connection.ts';
 import { downServices } from './down-services.ts';
 import { endedSummary } from './ended.ts';
@@ -117,6 +118,26 @@ export async function diagnoseCluster(
   const scope = namespace === undefined ? 'all namespaces' : `namespace ${namespace}`;
   const summary = `Nothing was checked, because you may not list objects in ${scope}. Name a namespace of yours: flotilla why -n NAMESPACE`;
   return { ...report, summary, checkedNothing: true };
+}
+
+export interface ApplicationsReport {
+  /** Every application that has an object which the user may read, also those without a problem. */
+  readonly applications: readonly ApplicationFindings[];
+  /** What could not be checked. While there is any, an application without findings is not known to be healthy. */
+  readonly skipped: readonly string[];
+}
+
+/**
+ * Finds what harms each application, from one snapshot. The findings are those of a report on its namespace.
+ * @throws StatusError or ConnectionError if the API server fails
+ */
+export async function diagnoseApplications(
+  client: ApiClient,
+  { namespace, ...options }: Omit<SnapshotOptions, 'allNamespaces'> & Pick<ClusterOptions, 'namespace'> = {},
+): Promise<ApplicationsReport> {
+  const snapshot = new Snapshot(client, { ...options, allNamespaces: namespace === undefined });
+  const applications = await snapshot.settle((view) => byApplication(view, analyseCluster(view, namespace), namespace));
+  return { applications, skipped: [...snapshot.skipped] };
 }
 
 /** Adds the report on a user's namespace to the little that the user may see of the whole cluster. */
