@@ -6,6 +6,7 @@ import {
   type ResourceType,
   resourceTypes as types,
 } from '@flotilla/api';
+import { dependentTypes, withSharedFaults } from './dependencies.ts';
 import { type Analysis, type Finding, group, isProblem } from './finding.ts';
 import { backupProblems } from './infrastructure/backup.ts';
 import { analyseClaim } from './infrastructure/claim.ts';
@@ -30,7 +31,7 @@ import { analyseResourceClaim } from './kinds/resource-claim.ts';
 import { analyseRoute, routeTypes } from './kinds/route.ts';
 import { analyseService } from './kinds/service.ts';
 import { analyseDaemonSet, analyseDeployment, analyseReplicated } from './kinds/workload.ts';
-import { siteErrorProblems } from './sites/site-errors.ts';
+import { siteErrorProblems, siteErrorsOf } from './sites/site-errors.ts';
 import type { View } from './view.ts';
 import { controllerOf } from './workloads.ts';
 
@@ -102,32 +103,36 @@ const judgingOwners: readonly string[] = [
  * @param namespace omit for all namespaces
  */
 export function analyseCluster(view: View, namespace?: string): readonly Finding[] {
-  const shared =
-    namespace === undefined
-      ? [
-          ...storeCapacityProblems(view),
-          ...storeProblems(view),
-          ...stalledWrites(view),
-          ...dnsProblems(view),
-          ...gatewayProblems(view),
-          ...backupProblems(view),
-        ]
-      : [];
-  return group([
-    ...shared,
-    ...siteErrorProblems(view, namespace),
-    ...analysers
-      .filter(({ type }) => namespace === undefined || type.namespaced)
-      .flatMap(({ type }) =>
-        (view.list(type, namespace) ?? []).flatMap((object) =>
-          // A console's problems are reported to the user who waits for it.
-          judgingOwners.includes(controllerOf(object)?.kind ?? '') || isConsolePod(object)
-            ? stuckFinalizers(view, object)
-            : analyseObject(view, type, object).findings,
-        ),
-      )
-      .filter(isProblem),
-  ]);
+  const isWhole = namespace === undefined;
+  const ofStore = isWhole ? [...storeCapacityProblems(view), ...storeProblems(view), ...stalledWrites(view)] : [];
+  const ofAddons = isWhole ? [...dnsProblems(view), ...gatewayProblems(view), ...backupProblems(view)] : [];
+  // A console's problems are reported to the user who waits for it.
+  const isJudgedElsewhere = (object: Persisted) =>
+    judgingOwners.includes(controllerOf(object)?.kind ?? '') || isConsolePod(object);
+  const ofObjects = analysers
+    .filter(({ type }) => isWhole || type.namespaced)
+    .flatMap(({ type }) =>
+      (view.list(type, namespace) ?? []).flatMap((object) =>
+        isJudgedElsewhere(object) ? stuckFinalizers(view, object) : analyseObject(view, type, object).findings,
+      ),
+    )
+    .filter(isProblem);
+
+  const dependents = dependentTypes.flatMap((type) => view.list(type, namespace) ?? []).filter((one) => !isJudgedElsewhere(one));
+  const own = [...ofAddons, ...siteErrorProblems(view, namespace), ...ofObjects];
+  return group([...ofStore, ...withSharedFaults(view, dependents, own).filter(isProblem)]);
+}
+
+/** Adds what harms an object from outside to its own findings: faults of nodes and add-ons, and the errors that visitors get. */
+export function withSurroundings(
+  view: View,
+  type: ResourceNames,
+  object: Persisted,
+  own: readonly Finding[],
+): readonly Finding[] {
+  const isType = (other: ResourceNames) => other.group === type.group && other.plural === type.plural;
+  if (isType(types.namespaces)) return group([...own, ...analyseCluster(view, object.metadata.name)]);
+  return dependentTypes.some(isType) ? withSharedFaults(view, [object], [...own, ...siteErrorsOf(view, object)]) : own;
 }
 
 /** The problems of the store, DNS and the nodes. It reads no pods, so it is quick on a large cluster. */

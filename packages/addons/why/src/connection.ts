@@ -1,5 +1,6 @@
 import { isReady, type NetworkPolicy, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
 import { type Analysis, type Finding, finding, group, refOf } from './finding.ts';
+import { addonOf } from './infrastructure/addons.ts';
 import { isOwnNetworkFault } from './infrastructure/pod-network.ts';
 import { probeProblems } from './infrastructure/probes.ts';
 import { type Backend, followBackend, hasUndeclaredPorts, servicePortOf } from './kinds/backend.ts';
@@ -68,6 +69,7 @@ function dnsProblems(view: View, pod: Persisted<Pod>): readonly Finding[] {
   }
 
   const down = followBackend(view, pod, { namespace: 'kube-system', name: 'kube-dns', port: 53 });
+  if (down.length > 0 && dns !== null && addonOf(dns) !== undefined) return down;
   if (down.length > 0)
     return down.map((problem) => ({
       ...problem,

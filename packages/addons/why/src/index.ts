@@ -12,6 +12,7 @@ export type { NodePlacement } from './placement.ts';
 export { type ReportOutput, renderReport, renderWarnings } from './render.ts';
 export {
   diagnose,
+  diagnoseApplication,
   diagnoseApplications,
   diagnoseCluster,
   diagnoseConnection,

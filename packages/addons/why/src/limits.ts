@@ -89,12 +89,24 @@ export const firstStartSeconds = 2 * slowSettlingSeconds;
 export const hungVolumeSeconds = 420;
 /** How long to wait until a node has stored the log of a pod that has just been deleted. */
 export const endedLogWatch = { polls: 10, intervalMs: 300 } as const;
-/** What makes server errors a problem: this many, in this many periods, of which the last began at most so long ago. */
-export const siteErrors = { errorsMin: 10, periodsMin: 3, recentSeconds: 300 } as const;
+/**
+ * What makes server errors a problem: this many, in this many periods. Fewer periods do if no request has succeeded for
+ * `unansweredSeconds`, by when the gateways would have published one. After a success, errors count for at most `recentSeconds`.
+ */
+export const siteErrors = { errorsMin: 10, periodsMin: 3, unansweredSeconds: 120, recentSeconds: 300 } as const;
 /** Errors have ended once so many more would have been expected. By chance, that happens in under 1 % of cases. */
 export const missedErrorsMax = 5;
 /** How long after a release its errors may begin. Its Jobs run before its pods start. */
 export const releaseEffectSeconds = 600;
+/** Writes that are at most this far apart are one change, such as those of one `kubectl apply` and of the controllers. */
+export const sameChangeSeconds = 2;
+/** How long a node's probes may still show a fault after its repair. */
+export const probeRecoverySeconds = 45;
+/**
+ * How long a report that may be partial waits for the API. Each of its later steps still gets `stepMs`. Every `tickMs`, it
+ * continues with the responses that have arrived.
+ */
+export const partialReport = { totalMs: 25_000, stepMs: 3_000, tickMs: 1_000 } as const;
 /** How long a gateway may still use a pod after its replacement is ready. */
 export const endpointDelaySeconds = 2;
 /** Of how many pods of a failing site the logs are read. */

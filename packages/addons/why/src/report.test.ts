@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { statusErrors } from '@flotilla/api';
+import { type Clock, ManualClock, sleep } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { diagnoseCluster } from './report.ts';
+import { clientOf } from './testing/client.ts';
 import { make } from './testing/objects.ts';
 
 const broken = make('Pod', 'broken', { spec: {}, status: { phase: 'Failed', reason: 'Evicted' } }, { namespace: 'shop' });
@@ -32,4 +35,40 @@ test("a report on another user's namespace says that it checked nothing", async 
   const { summary, checkedNothing } = await diagnoseCluster(userOf(/shop/), { namespace: 'other' });
   assert.match(summary, /^Nothing was checked.* namespace other/);
   assert.equal(checkedNothing, true);
+});
+
+/** Runs a diagnosis on a manual clock. */
+async function withApi(intercept: (path: string, clock: Clock) => unknown, isPartialUseful = true) {
+  const clock = new ManualClock();
+  const client = clientOf([broken], (path) => intercept(path, clock), clock);
+  const report = diagnoseCluster(client, { isPartialUseful });
+  const outcome = Promise.allSettled([report]).then(() => clock.monotonicMs());
+  for (let seconds = 0; seconds < 60; seconds++) {
+    await setImmediate();
+    clock.advance(1_000);
+  }
+  return { ...(await report), tookMs: await outcome };
+}
+
+test('a slow cluster gets the findings so far, and the names of what was not checked', async () => {
+  const { summary, skipped, tookMs } = await withApi((path) => {
+    if (path.endsWith('/ingresses')) throw statusErrors.serviceUnavailable('busy');
+    return /componentstatuses|events|services/.test(path) ? new Promise(() => {}) : undefined;
+  });
+  assert.equal(summary, '1 problem found in what could be checked.');
+  assert.match(skipped.join('\n'), /^ingresses: busy$/m);
+  assert.match(skipped.join('\n'), /^(?=.*events)(?=.*services).*: the API did not respond in time$/m);
+  assert.ok(tookMs <= 40_000, `${tookMs} ms`);
+});
+
+test('a request that is only slow is awaited', async () => {
+  const { summary, skipped } = await withApi((path, clock) => path.endsWith('/pods') && sleep(clock, 15_000));
+  assert.deepEqual([summary, skipped], ['1 problem found.', []]);
+});
+
+test('a failing API is an error if nothing was checked, or if the caller needs a whole report', async () => {
+  const failing = (paths: RegExp) => (path: string) =>
+    paths.test(path) && Promise.reject(statusErrors.serviceUnavailable('busy'));
+  await assert.rejects(withApi(failing(/./)), /busy/);
+  await assert.rejects(withApi(failing(/ingresses/), false), /busy/);
 });

@@ -1,7 +1,7 @@
 import { apiVersionOf, type Persisted, type Pod, type ResourceNames, resourceTypes } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
-import { analyseCluster, analyseInfrastructure, analyseObject, analysers } from './analysers.ts';
+import { analyseCluster, analyseInfrastructure, analyseObject, analysers, withSurroundings } from './analysers.ts';
 import { type ApplicationFindings, byApplication } from './applications.ts';
 import { analyseConnection } from './connection.ts';
 import { downServices } from './down-services.ts';
@@ -16,7 +16,6 @@ import { type NodePlacement, placementOf } from './placement.ts';
 import { withLoopbackPorts } from './pods/loopback.ts';
 import { pressureWarnings } from './pressure-warnings.ts';
 import { spreadWarnings } from './replica-spread.ts';
-import { siteErrorsOf } from './sites/site-errors.ts';
 import { Snapshot, type SnapshotOptions } from './snapshot.ts';
 import { taintWarnings } from './tainted-nodes.ts';
 import { count } from './text.ts';
@@ -45,10 +44,13 @@ interface ClusterOptions {
   readonly listsDownServices?: boolean;
 }
 
-export interface ObjectOptions extends Pick<SnapshotOptions, 'openPorts' | 'redactor'> {
+export interface ObjectOptions extends Pick<SnapshotOptions, 'openPorts' | 'redactor' | 'isPartialUseful'> {
   /** When to add the scheduler's result per node for a pod. Default: never. */
   readonly placement?: 'always' | 'unschedulable' | 'never';
-  /** Also reports the server errors that visitors have got. They are left out by default, because a release may just have ended them. */
+  /**
+   * Also reports the server errors that visitors have got, and the faults of the nodes and add-ons that their traffic needs.
+   * They are left out by default, because a release must not be judged by them.
+   */
   readonly includesTraffic?: boolean;
 }
 
@@ -64,13 +66,10 @@ export async function diagnose(
   const object = { ...read, apiVersion: apiVersionOf(type), kind: type.kind };
   const snapshot = new Snapshot(client, options);
   const analysis = await snapshot.settle((view) => withLoopbackPorts(view, object, analyseObject(view, type, object)));
-  const errors = options.includesTraffic ? await snapshot.settle((view) => siteErrorsOf(view, object)) : [];
-  const report = {
-    object: refOf(object),
-    ...analysis,
-    findings: [...analysis.findings, ...errors],
-    skipped: [...snapshot.skipped],
-  };
+  const findings = options.includesTraffic
+    ? await snapshot.settle((view) => withSurroundings(view, type, object, analysis.findings))
+    : analysis.findings;
+  const report = { object: refOf(object), ...analysis, findings, skipped: [...snapshot.skipped] };
   const isRelevant = analysis.findings.some(({ reason }) => placementReasons.includes(reason));
   const isWanted = options.placement === 'always' || (options.placement === 'unschedulable' && isRelevant);
   if (!isWanted || type.group !== '' || type.plural !== 'pods') return report;
@@ -107,6 +106,11 @@ export async function diagnoseCluster(
   if (report.skipped.length === 0) return report;
 
   const hasChecked = analysers.some(({ type }) => snapshot.list(type, namespace) !== undefined);
+  if (snapshot.isIncomplete) {
+    if (hasChecked || report.findings.length > 0) return report;
+    throw snapshot.failures[0];
+  }
+
   const isConfined = namespace === undefined && snapshot.list(resourceTypes.pods) === undefined;
   if (isConfined) {
     const home = client.defaultNamespace;
@@ -140,12 +144,39 @@ export async function diagnoseApplications(
   return { applications, skipped: [...snapshot.skipped] };
 }
 
+/**
+ * The report on one application.
+ * @returns undefined if the namespace has none of its objects that the user may read
+ * @throws StatusError or ConnectionError if the API server fails
+ */
+export async function diagnoseApplication(
+  client: ApiClient,
+  { namespace, name }: Omit<ApplicationFindings, 'findings'>,
+  options: Omit<SnapshotOptions, 'allNamespaces'> = {},
+): Promise<Report | undefined> {
+  const snapshot = new Snapshot(client, options);
+  const all = await snapshot.settle((view) => byApplication(view, analyseCluster(view, namespace), namespace));
+  const application = all.find((one) => one.name === name);
+  if (application === undefined && snapshot.isIncomplete) throw snapshot.failures[0];
+  if (application === undefined) return undefined;
+
+  const { findings } = application;
+  const summary = `Application ${name}: ${tally(findings).toLowerCase()}${checkedScope(snapshot) ?? ''}.`;
+  return { summary, findings, skipped: [...snapshot.skipped] };
+}
+
 /** Adds the report on a user's namespace to the little that the user may see of the whole cluster. */
 function withOwnNamespace(cluster: Report, own: Report, namespace: string): Report {
   const findings = group([...cluster.findings, ...own.findings]);
   const scope = cluster.findings.length === 0 ? `namespace ${namespace}` : 'the resources that you may read';
   const others = `namespaces other than ${namespace}, because you may not list the pods of all; choose one with "flotilla why -n NAMESPACE"`;
   return { ...cluster, summary: `${tally(findings)} in ${scope}.`, findings, skipped: [others, ...own.skipped] };
+}
+
+/** @returns undefined if everything was checked */
+function checkedScope({ isIncomplete, skipped }: Snapshot): string | undefined {
+  if (isIncomplete) return ' in what could be checked';
+  return skipped.size > 0 ? ' in the resources that you may read' : undefined;
 }
 
 function tally(findings: readonly Finding[]): string {
@@ -187,8 +218,8 @@ async function clusterReport(
   const findings = await snapshot.settle(analyse);
   const warnings = namespace === undefined ? { warnings: await snapshot.settle(warn) } : {};
   const askedScope = namespace === undefined ? '' : ` in namespace ${namespace}`;
-  const scope = snapshot.skipped.size > 0 ? ' in the resources that you may read' : askedScope;
-  const summary = [`${tally(findings)}${scope}.`, ...(await snapshot.settle(remark))].join(' ');
+  const remarks = await snapshot.settle(remark);
+  const summary = [`${tally(findings)}${checkedScope(snapshot) ?? askedScope}.`, ...remarks].join(' ');
   return { summary, findings, ...warnings, skipped: [...snapshot.skipped] };
 }
 
@@ -196,9 +227,14 @@ async function clusterReport(
  * Diagnoses why a pod cannot reach a Service.
  * @throws StatusError or ConnectionError if the API server fails
  */
-export async function diagnoseConnection(client: ApiClient, from: Persisted<Pod>, to: Backend): Promise<Report> {
+export async function diagnoseConnection(
+  client: ApiClient,
+  from: Persisted<Pod>,
+  to: Backend,
+  options: Pick<SnapshotOptions, 'isPartialUseful'> = {},
+): Promise<Report> {
   const pod = { ...from, apiVersion: 'v1', kind: 'Pod' } as const;
-  const snapshot = new Snapshot(client);
+  const snapshot = new Snapshot(client, options);
   const analysis = await snapshot.settle((view) => analyseConnection(view, pod, to));
   return { object: refOf(pod), ...analysis, skipped: [...snapshot.skipped] };
 }

@@ -12,14 +12,16 @@ import {
   resourceTypes,
   StatusError,
 } from '@flotilla/api';
-import { errorMessage, sleep } from '@flotilla/base';
-import { type ApiClient, resourcePath } from '@flotilla/client';
+import { errorMessage, sleep, within } from '@flotilla/base';
+import { type ApiClient, ConnectionError, resourcePath } from '@flotilla/client';
 import type { Diagnose } from '@flotilla/scheduling/diagnose';
+import { gatewayAddon } from './infrastructure/addons.ts';
 import {
   diskTimeoutMs,
   leaseWatch,
   logTailLines,
   openPortsMax,
+  partialReport,
   podRequestsMax,
   podRequestTimeoutMs,
   quorumReadTimeoutMs,
@@ -39,6 +41,11 @@ export interface SnapshotOptions {
   readonly hidesOutput?: boolean | undefined;
   /** Knows more values to mask, such as those that a release replaces. It is given the Secrets of the pods that are quoted. */
   readonly redactor?: Redactor | undefined;
+  /**
+   * Gives up on requests that are slow or fail, and names them in `skipped`. Not for a caller that takes the absence of a
+   * finding for a repair.
+   */
+  readonly isPartialUseful?: boolean | undefined;
 }
 
 interface StatsSummary {
@@ -47,6 +54,12 @@ interface StatsSummary {
     readonly fs?: FileSystem;
     readonly runtime?: { readonly imageFs?: FileSystem };
   };
+}
+
+interface Load {
+  /** What cannot be checked without it. */
+  readonly subject: string;
+  run(signal?: AbortSignal): Promise<unknown>;
 }
 
 interface Listed {
@@ -71,12 +84,16 @@ export class Snapshot implements View {
   readonly hidesOutput: boolean;
   /** Why parts of the cluster could not be checked. */
   readonly skipped = new Set<string>();
+  /** The errors of the requests that were given up. A refusal by RBAC is none. */
+  readonly failures: unknown[] = [];
   readonly #client: ApiClient;
   readonly #options: SnapshotOptions;
   readonly #loaded = new Map<string, unknown>();
-  readonly #missing = new Map<string, () => Promise<unknown>>();
+  readonly #missing = new Map<string, Load>();
   readonly #redactors = new Map<string, Promise<Redactor | undefined>>();
   readonly #podRequests = { log: 0, port: 0, disk: 0 };
+  #deadlineMs: number | undefined;
+  #hasResponse = false;
 
   constructor(client: ApiClient, options: SnapshotOptions = {}) {
     this.#client = client;
@@ -85,14 +102,56 @@ export class Snapshot implements View {
     this.nowMs = client.clock.wallMs();
   }
 
+  get isIncomplete(): boolean {
+    return this.failures.length > 0;
+  }
+
   /** @throws StatusError or ConnectionError if the API server fails */
   async settle<R>(analyse: (view: View) => R): Promise<R> {
+    if (this.#options.isPartialUseful) return this.#settleInTime(analyse);
     for (;;) {
       const result = analyse(this);
       const missing = [...this.#missing];
       if (missing.length === 0) return result;
       this.#missing.clear();
-      await Promise.all(missing.map(async ([key, load]) => this.#loaded.set(key, await load())));
+      await Promise.all(missing.map(async ([key, load]) => this.#loaded.set(key, await load.run())));
+    }
+  }
+
+  /** A slow request holds up only what depends on it. What is given up stays unknown to the analysers, as if it were forbidden. */
+  async #settleInTime<R>(analyse: (view: View) => R): Promise<R> {
+    const { clock } = this.#client;
+    this.#deadlineMs ??= clock.monotonicMs() + partialReport.totalMs;
+    const endMs = Math.max(this.#deadlineMs, clock.monotonicMs() + partialReport.stepMs);
+    const pending = new Map<string, Promise<unknown>>();
+    const failures: { readonly subject: string; readonly error: unknown }[] = [];
+    const start = async (key: string, { subject, run }: Load) => {
+      const limitMs = Math.max(0, endMs - clock.monotonicMs());
+      const value = await within(clock, limitMs, run, 'the API did not respond in time').catch((error: unknown) => {
+        failures.push({ subject, error });
+      });
+      this.#loaded.set(key, value);
+      pending.delete(key);
+    };
+
+    for (;;) {
+      const result = analyse(this);
+      for (const [key, load] of this.#missing) if (!pending.has(key)) pending.set(key, start(key, load));
+      this.#missing.clear();
+      if (pending.size > 0) {
+        const all = Promise.all(pending.values());
+        await Promise.race(pending.values());
+        await within(clock, partialReport.tickMs, () => all).catch(() => {}); // The others are awaited in the next round.
+        continue;
+      }
+
+      const fatal = failures.find(({ error }) => error instanceof ConnectionError || hasReason(error, 'Unauthorized'));
+      if (fatal !== undefined && !this.#hasResponse) throw fatal.error;
+
+      for (const [reason, same] of Map.groupBy(failures, ({ error }) => errorMessage(error)))
+        this.skipped.add(`${[...new Set(same.map(({ subject }) => subject))].join(', ')}: ${reason}`);
+      this.failures.push(...failures.map(({ error }) => error));
+      return result;
     }
   }
 
@@ -125,7 +184,7 @@ export class Snapshot implements View {
 
   log(pod: Persisted<Pod>, container: string, previous: boolean, sinceTime?: string): readonly string[] | undefined {
     if (this.hidesOutput) return undefined;
-    return this.#need(`log ${pod.metadata.uid} ${container} ${previous} ${sinceTime}`, async () => {
+    return this.#need(`log ${pod.metadata.uid} ${container} ${previous} ${sinceTime}`, 'logs', async () => {
       if (this.#podRequests.log++ >= podRequestsMax) return undefined;
       // Ignore a failure to read the log: the finding is still valid, and suggests the command that shows the log.
       const text = await readLogTail(this.#client, pod, { container, previous, sinceTime }).catch(() => undefined);
@@ -138,7 +197,7 @@ export class Snapshot implements View {
   endedLogs(template: PodLike, labelSelector: string, isFresh: boolean): readonly ContainerLog[] | undefined {
     if (this.hidesOutput) return undefined;
     const { namespace } = template.metadata;
-    return this.#need(`ended logs ${namespace} ${labelSelector}`, async () => {
+    return this.#need(`ended logs ${namespace} ${labelSelector}`, 'logs', async () => {
       if (this.#podRequests.log++ >= podRequestsMax) return undefined;
       // Ignore a failure, as for the log of a pod that exists.
       const logs = await readEndedLogs(this.#client, namespace, labelSelector, isFresh).catch(() => undefined);
@@ -148,7 +207,7 @@ export class Snapshot implements View {
   }
 
   mask(pod: PodLike, text: string): string | undefined {
-    return this.#need(secretsKey(pod), () => this.#redactorOf(pod))?.log(text);
+    return this.#need(secretsKey(pod), 'logs', () => this.#redactorOf(pod))?.log(text);
   }
 
   /** @returns undefined if one of the pod's Secrets cannot be read. Its output is then not quoted, since it cannot be masked. */
@@ -176,7 +235,7 @@ export class Snapshot implements View {
     const key = `port ${metadata.uid} ${port}`;
     const { openPorts } = this.#options;
     if (openPorts?.has(key)) return true;
-    return this.#need(key, async () => {
+    return this.#need(key, 'ports', async () => {
       if (this.#podRequests.port++ >= podRequestsMax) return undefined;
       // A TLS handshake shows whether the port is open without sending a plain-text server a request that it would act on.
       const path = `/api/v1/namespaces/${metadata.namespace}/pods/https:${metadata.name}:${port}/proxy/`;
@@ -190,7 +249,7 @@ export class Snapshot implements View {
   }
 
   disk({ metadata }: Persisted<Node>): Disk | undefined {
-    return this.#need(`disk ${metadata.name}`, async () => {
+    return this.#need(`disk ${metadata.name}`, 'disks', async () => {
       if (this.#podRequests.disk++ >= podRequestsMax) return undefined;
       const path = `/api/v1/nodes/${metadata.name}/proxy/stats/summary`;
       // Ignore errors. If the user may not access nodes/proxy, the node's DiskPressure condition is still
@@ -209,7 +268,7 @@ export class Snapshot implements View {
       const lists = await Promise.all(namespaces.map((namespace) => leases.list({ namespace })));
       return lists.flatMap(({ items }) => items.map(({ spec }) => spec?.renewTime)).join();
     };
-    return this.#need(`renewal ${namespaces}`, async () => {
+    return this.#need(`renewal ${namespaces}`, 'heartbeats', async () => {
       const before = await renewTimes();
       for (let poll = 0; poll < leaseWatch.polls; poll++) {
         await sleep(this.#client.clock, leaseWatch.intervalMs);
@@ -220,7 +279,7 @@ export class Snapshot implements View {
   }
 
   loadedImages(): readonly string[] | undefined {
-    return this.#need('loaded images', async () => {
+    return this.#need('loaded images', 'loaded images', async () => {
       const { name, namespace } = imageCatalogKey;
       try {
         const { data } = await this.#client.resource(resourceTypes.configMaps).get(name, { namespace });
@@ -234,26 +293,33 @@ export class Snapshot implements View {
   }
 
   deviceDiagnosis(): Diagnose | undefined {
-    return this.#need('device diagnosis', async () => (await import('@flotilla/scheduling/diagnose')).loadDiagnosis());
+    return this.#need('device diagnosis', 'devices', async () => (await import('@flotilla/scheduling/diagnose')).loadDiagnosis());
   }
 
-  #need<T>(key: string, load: () => Promise<T | undefined>): T | undefined {
-    if (!this.#loaded.has(key)) this.#missing.set(key, load);
-    // The cast is safe, because the value under this key is the result of `load`.
+  #need<T>(key: string, subject: string, run: (signal?: AbortSignal) => Promise<T | undefined>): T | undefined {
+    if (!this.#loaded.has(key)) this.#missing.set(key, { subject, run });
+    // The cast is safe, because the value under this key is the result of `run`.
     return this.#loaded.get(key) as T | undefined;
   }
 
   #listed<T extends KubernetesObject>(type: ResourceType<T>, namespace: string | undefined): Listed | undefined {
     const path = resourcePath(type, this.#options.allNamespaces === true ? undefined : namespace);
-    return this.#need(path, async () => {
+    return this.#need(path, type.plural, async (signal) => {
       try {
         const headers = metadataOnly.includes(type.plural) ? { accept: metadataAccept } : {};
-        const { items } = await this.#client.request<{ readonly items: readonly Persisted[] }>({ method: 'GET', path, headers });
+        const { items } = await this.#client.request<{ readonly items: readonly Persisted[] }>({
+          method: 'GET',
+          path,
+          headers,
+          signal,
+        });
+        this.#hasResponse = true;
         return index(items.map((item) => ({ ...item, apiVersion: apiVersionOf(type), kind: type.kind })));
       } catch (error) {
         if (hasReason(error, 'NotFound')) return index([]); // The resource's CRD is not installed, so there are no objects.
         if (!(error instanceof StatusError) || error.status.code !== 403) throw error;
-        this.skipped.add(error.message);
+        const isOfAddons = type.plural === 'services' && namespace === gatewayAddon.namespace;
+        this.skipped.add(`${isOfAddons ? 'the gateway and cluster DNS: ' : ''}${error.message}`);
         return undefined;
       }
     });

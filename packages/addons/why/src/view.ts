@@ -127,6 +127,12 @@ export function conditionOf(
   return status?.conditions?.find((condition) => condition.type === type && condition.status === value);
 }
 
+/** When an object was created, and when each client last changed more than its status or its scale. */
+export function writeTimes({ metadata }: Persisted): readonly string[] {
+  const writes = (metadata.managedFields ?? []).flatMap(({ subresource, time }) => (subresource ? [] : (time ?? [])));
+  return [metadata.creationTimestamp, ...writes];
+}
+
 export function secondsSince(view: View, timestamp: string | undefined): number {
   return timestamp === undefined ? 0 : (view.nowMs - Date.parse(timestamp)) / 1_000;
 }

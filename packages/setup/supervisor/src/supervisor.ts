@@ -41,6 +41,8 @@ export interface ProcessStatus {
   readonly wanted: boolean;
   /** Stopped on request, as opposed to waiting for its stage. */
   readonly isStopped?: boolean;
+  /** It has passed no health check since it was last started. */
+  readonly isStarting?: boolean;
   /** On an API server that waits for a step of a restore. */
   readonly restore?: RestoreStatus;
 }
@@ -300,6 +302,7 @@ export class Supervisor {
       slow,
       wanted,
       isStopped: this.#hasStarted && !wanted,
+      isStarting: !healthy && this.#monitor.isStarting(managed),
       ...(spec.component === 'apiserver' && this.restore !== undefined && { restore: this.restore }),
     };
   }

@@ -2,6 +2,7 @@ import { internalAddresses, type Node, type Persisted, resourceTypes, type Servi
 import { type Finding, finding } from '../finding.ts';
 import { kubectlOn } from '../text.ts';
 import { eventsOf, type View } from '../view.ts';
+import { addonOutage, dnsAddon } from './addons.ts';
 import { readyAddresses } from './endpoints.ts';
 
 const namespace = 'kube-system';
@@ -33,7 +34,7 @@ export function dnsProblems(view: View): readonly Finding[] {
       finding(missing, {
         reason: 'MissingClusterDns',
         cause: 'Cluster DNS is missing: Service kube-dns does not exist in namespace kube-system',
-        evidence: ['Pods cannot resolve any name.'],
+        evidence: [dnsAddon.effect],
         fix: 'If the built-in DNS is disabled, install a replacement such as CoreDNS. Otherwise check that its processes run.',
         command: 'flotilla status',
       }),
@@ -42,16 +43,14 @@ export function dnsProblems(view: View): readonly Finding[] {
 
   const { name } = service.metadata;
   if (readyAddresses(view, namespace, name)?.length !== 0) return rejectedSnippets(view);
-  const isBuiltIn = Object.keys(service.spec.selector ?? {}).length === 0;
+  if (Object.keys(service.spec.selector ?? {}).length === 0) return [addonOutage(service, dnsAddon)];
   return [
     finding(service, {
-      // Use the same reason as the generic finding for a Service without endpoints, so that this one replaces
-      // it. The generic advice to add a selector does not apply to cluster DNS.
       reason: 'NoEndpoints',
-      cause: `Cluster DNS is down: Service ${name} has no ready endpoints`,
-      evidence: ['Pods cannot resolve any name.'],
-      fix: isBuiltIn ? 'Start the dns processes, or check their logs.' : "Check the DNS server's pods.",
-      command: isBuiltIn ? 'flotilla status' : `flotilla why -n ${namespace} service/${name}`,
+      cause: `${dnsAddon.outage}: Service ${name} has no ready endpoints`,
+      evidence: [dnsAddon.effect],
+      fix: "Check the DNS server's pods.",
+      command: `flotilla why -n ${namespace} service/${name}`,
     }),
   ];
 }

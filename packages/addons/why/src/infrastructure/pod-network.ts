@@ -10,6 +10,7 @@ import {
   WireguardTopology,
 } from '@flotilla/api';
 import { type Finding, finding, refOf } from '../finding.ts';
+import { predatesRepair, recoveryTimes } from '../repairs.ts';
 import { listText } from '../text.ts';
 import type { View } from '../view.ts';
 import { isSilent, kubeletUnreachable } from './kubelet-probe.ts';
@@ -94,7 +95,7 @@ function brokenLinks(view: View): readonly BrokenLink[] {
     if (result === undefined) return [];
     return unreachedNodes(result).flatMap((name): BrokenLink | [] => {
       const to = view.get(resourceTypes.nodes, undefined, name);
-      return to ? { ends: [from, to], result } : [];
+      return to && !predatesRepair(view, result, [from, to].flatMap(recoveryTimes)) ? { ends: [from, to], result } : [];
     });
   });
   if (links.length === 0) return [];

@@ -8,9 +8,12 @@ import {
   resourceTypes,
 } from '@flotilla/api';
 import { type Finding, finding, refOf } from '../finding.ts';
+import { predatesRepair, recoveryTimes } from '../repairs.ts';
 import { listText } from '../text.ts';
-import type { View } from '../view.ts';
+import { type View, writeTimes } from '../view.ts';
+import { dnsAddon } from './addons.ts';
 import { dnsProblems } from './dns.ts';
+import { slicesOf } from './endpoints.ts';
 import { kernelLimitAdvice } from './kernel-limits.ts';
 import { isSilent, kubeletUnreachable } from './kubelet-probe.ts';
 import { podNetworkProblems } from './pod-network.ts';
@@ -81,7 +84,9 @@ function sharedProblem(
 function serviceProblem(view: View, node: Persisted<Node>): readonly Finding[] {
   const resultOf = (peer: Node) => {
     const result = currentProbeResult(peer, probeConditions.service);
-    return result?.status === 'True' ? result : undefined;
+    if (result?.status !== 'True') return undefined;
+    const ofDns = (slicesOf(view, dnsAddon.namespace, dnsAddon.service) ?? []).flatMap(writeTimes);
+    return predatesRepair(view, result, [...recoveryTimes(peer), ...ofDns]) ? undefined : result;
   };
   return sharedProblem(view, node, resultOf, (names) => ({
     reason: 'ServicesUnreachable',

@@ -9,7 +9,7 @@ import { excuseQueue, jobOf } from '../pods/job-queue.ts';
 import { withMemoryUnits } from '../pods/memory-unit.ts';
 import { missingNode } from '../pods/missing-node.ts';
 import { withAdviceToReplace } from '../pods/outdated-template.ts';
-import { missingReferences } from '../pods/references.ts';
+import { missingReferences, reportedAsMissing } from '../pods/references.ts';
 import { preparationProblems } from '../pods/resource-claims.ts';
 import { schedulingProblems } from '../pods/scheduling.ts';
 import { isolationFix, nodeShortageFix } from '../pods/start-advice.ts';
@@ -63,9 +63,9 @@ function problemsOf(view: View, pod: Persisted<Pod>): readonly Finding[] {
   if (isReady(pod) || isRunningConsole) return containerProblems(view, pod);
   // After a reboot, the containers still show their exit at the shutdown, which is not what keeps them from starting.
   const setUp = notSetUp(view, pod);
-  if (setUp.length > 0) return setUp;
+  if (setUp.some(isProblem)) return setUp;
 
-  const containers = containerProblems(view, pod);
+  const containers = [...setUp, ...containerProblems(view, pod)];
   const known = containers.length === 0 && status?.phase === 'Running' ? unmetGates(view, pod) : containers;
   return known.some(isProblem) ? known : [...known, ...unexplainedPod(view, pod)];
 }
@@ -115,11 +115,8 @@ function notSetUp(view: View, pod: Persisted<Pod>): readonly Finding[] {
   if (hasStartedSince) return [];
 
   const { reason = '', message = '' } = warning;
-  // If the Secret or ConfigMap that the warning names exists now, the kubelet has not retried since it was created.
-  const [, kind, name = ''] = /\b(secret|configmap) "([^"]+)" not found/.exec(message) ?? [];
-  const { namespace } = pod.metadata;
-  if (kind === 'secret' && view.get(resourceTypes.secrets, namespace, name)) return [];
-  if (kind === 'configmap' && view.get(resourceTypes.configMaps, namespace, name)) return [];
+  const missing = reportedAsMissing(view, pod, message);
+  if (missing !== undefined) return [finding(pod, missing)];
 
   const lost = missingVolumeData(view, pod, message);
   if (lost.length > 0) return lost;

@@ -34,6 +34,15 @@ export function routeBackends({ metadata, spec }: Persisted<Route>): readonly Ba
     .map(({ namespace = metadata.namespace ?? '', name, port }) => ({ namespace, name, port }));
 }
 
+/** The Gateways that a route attaches to, directly or through a ListenerSet. */
+export function routeGateways(view: View, { metadata, spec }: Persisted<Route>): readonly Persisted[] {
+  return (spec?.parentRefs ?? []).flatMap(({ kind = 'Gateway', namespace = metadata.namespace, name }) => {
+    if (kind === 'Gateway') return view.get(gateways, namespace, name) ?? [];
+    const parent = kind === 'ListenerSet' ? view.get(listenerSets, namespace, name)?.spec?.parentRef : undefined;
+    return (parent && view.get(gateways, parent.namespace ?? namespace, parent.name)) ?? [];
+  });
+}
+
 export function analyseRoute(view: View, route: Persisted<Route>): Analysis {
   const { name } = route.metadata;
   const backends = routeBackends(route);

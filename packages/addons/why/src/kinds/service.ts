@@ -13,6 +13,8 @@ import {
 } from '@flotilla/api';
 import { nodeLoadBalancer } from '@flotilla/client';
 import { type Analysis, asNormal, attributeTo, type Finding, finding, refKey, refOf } from '../finding.ts';
+import { addonOf, addonOutage, dnsAddon, gatewayAddon, isServiceOfGateway } from '../infrastructure/addons.ts';
+import { readyAddresses } from '../infrastructure/endpoints.ts';
 import { controllerGraceSeconds } from '../limits.ts';
 import { loopbackPort } from '../pods/loopback.ts';
 import { isPortOpen } from '../pods/port-test.ts';
@@ -72,27 +74,7 @@ export function podsOf(view: View, service: Persisted<Service>): readonly Persis
 }
 
 function manualEndpoints(view: View, { metadata }: Persisted<Service>): number | undefined {
-  return view
-    .list(resourceTypes.endpointSlices, metadata.namespace)
-    ?.filter((slice) => slice.metadata.labels?.['kubernetes.io/service-name'] === metadata.name)
-    .flatMap(({ endpoints }) => endpoints ?? [])
-    .filter(({ conditions }) => conditions?.ready !== false).length;
-}
-
-/** Flotilla's metrics daemons run outside of pods, and write this Service's endpoints themselves. */
-function isBuiltInMetrics({ metadata }: Service): boolean {
-  return metadata.namespace === 'kube-system' && metadata.name === 'metrics-server';
-}
-
-function metricsOutage(view: View, service: Persisted<Service>): Finding {
-  return finding(service, {
-    reason: 'NoEndpoints',
-    cause: 'The metrics API is down: Service metrics-server has no ready endpoints',
-    evidence: ['"kubectl top", autoscalers and the dashboard get no CPU or memory usage.'],
-    fix: 'Start the metrics processes, or check their logs.',
-    command: 'flotilla status',
-    isNormal: isRecent(view, service.metadata.creationTimestamp),
-  });
+  return readyAddresses(view, metadata.namespace ?? '', metadata.name)?.length;
 }
 
 /** Why connections to these ports of the Service do not reach a pod. */
@@ -100,7 +82,13 @@ export function backendProblems(view: View, service: Persisted<Service>, ports: 
   if (service.spec.type === 'ExternalName') return [];
   if (!hasSelector(service)) {
     if ((service.spec.ports ?? []).length === 0 || manualEndpoints(view, service) !== 0) return [];
-    if (isBuiltInMetrics(service)) return [metricsOutage(view, service)];
+    const addon = isServiceOfGateway(service) ? gatewayAddon : addonOf(service);
+    if (addon !== undefined) {
+      const outage = addonOutage(service, addon);
+      const isStarting = addon !== dnsAddon && isRecent(view, service.metadata.creationTimestamp);
+      return [isStarting ? asNormal(outage) : outage];
+    }
+
     const cause = `Service ${service.metadata.name} has no selector and no ready endpoints`;
     return [
       finding(service, {

@@ -16,8 +16,10 @@ import { endedFinding } from '../ended.ts';
 import { type Analysis, attributeTo, type Finding, finding, isProblem } from '../finding.ts';
 import { rejectionOf } from '../pods/rejection.ts';
 import { replacementBackoff } from '../pods/replacement-backoff.ts';
+import { isStarting } from '../pods/starting.ts';
 import { substitutesWithoutRoom, withheldSubstitute } from '../pods/substitutes.ts';
 import { unexplainedShortage } from '../pods/unexplained.ts';
+import { isRecovering } from '../repairs.ts';
 import { kubectl, kubectlOn, labelsText } from '../text.ts';
 import { type Condition, conditionOf, type View } from '../view.ts';
 import { ownedBy } from '../workloads.ts';
@@ -117,7 +119,9 @@ export function analyseDeployment(view: View, deployment: Persisted<Deployment>)
   }
 
   const stalled = conditionOf(deployment, 'Progressing', 'False');
-  if (!findings.some(isProblem) && wanted > 0 && stalled !== undefined) {
+  // The condition stays after its cause is repaired, until a pod is ready.
+  const isResuming = () => sets[0]?.owned.some((pod) => !isReady(pod) && (isStarting(view, pod) || isRecovering(view, pod)));
+  if (!findings.some(isProblem) && wanted > 0 && stalled !== undefined && !isResuming()) {
     const cause = `The rollout of Deployment ${metadata.name} has stalled: ${stalled.message}`;
     const command = kubectlOn(deployment, 'rollout undo');
     findings.push(

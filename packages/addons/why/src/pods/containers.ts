@@ -1,4 +1,12 @@
-import { type ContainerStateTerminated, isComposePod, type Persisted, type Pod, type Probe, parseQuantity } from '@flotilla/api';
+import {
+  type ContainerStateTerminated,
+  isComposePod,
+  type Persisted,
+  type Pod,
+  type Probe,
+  parseQuantity,
+  podIsTerminal,
+} from '@flotilla/api';
 import { type Finding, finding, refInSameNamespace } from '../finding.ts';
 import { batchSecondsMin, controllerGraceSeconds, recoveredSeconds, stableRunSeconds } from '../limits.ts';
 import { count, flag, kubectl, patchCommand } from '../text.ts';
@@ -10,6 +18,7 @@ import { exitsWithError, logEvidence } from './exit.ts';
 import { imageProblem, imageReasons } from './image.ts';
 import { removedDigest } from './image-digest.ts';
 import { isRefused, loopbackProbe } from './loopback.ts';
+import { reportedAsMissing } from './references.ts';
 import { startFix } from './start-advice.ts';
 import { startSeconds } from './starting.ts';
 import type { Cause, Subject } from './subject.ts';
@@ -53,6 +62,9 @@ export function containerProblems(view: View, pod: Persisted<Pod>): readonly Fin
   });
 }
 
+/** The exit codes of a program that was asked to stop, or was killed. */
+const stopCodes: readonly number[] = [0, 137, 143];
+
 /** The reasons for waiting that do not mean that the container could not be created. */
 const otherWaitingReasons: readonly string[] = [
   '',
@@ -68,8 +80,9 @@ function notCreated(subject: Subject): Cause | undefined {
   const { reason = '', message = '' } = status.state?.waiting ?? {};
   if (otherWaitingReasons.includes(reason)) return undefined;
 
-  const fill = failedFill(subject, message);
-  if (fill !== undefined) return fill;
+  const known =
+    failedFill(subject, message) ?? (reason === 'CreateContainerConfigError' ? reportedAsMissing(view, pod, message) : undefined);
+  if (known !== undefined) return known;
 
   const [, key, kind = '', name = ''] = /couldn't find key (\S+) in (Secret|ConfigMap) \S+\/(\S+)/.exec(message) ?? [];
   if (key !== undefined) {
@@ -96,6 +109,7 @@ function crashed(subject: Subject): Cause | undefined {
   const exit = terminated ?? status.lastState?.terminated;
   if (exit === undefined || (exit.exitCode === 0 && mayFinish)) return undefined;
   if (wasLost(exit)) return pod.status?.phase === 'Failed' ? lost(subject) : undefined;
+  if (endedWithSandbox(pod, exit)) return undefined;
 
   const isOom = exit.reason === 'OOMKilled';
   const probe = killingProbe(subject, exit);
@@ -119,7 +133,7 @@ function crashed(subject: Subject): Cause | undefined {
 /** The message of the probe that has caused the exit, if any. */
 function killingProbe(subject: Subject, exit: ContainerStateTerminated): string | undefined {
   // Kubelets drop repeated events, so older ones still count if the exit code fits a kill.
-  const mayBeKilled = [0, 137, 143].includes(exit.exitCode);
+  const mayBeKilled = stopCodes.includes(exit.exitCode);
   return failedProbe(subject, /^(Liveness|Startup) probe/, mayBeKilled ? undefined : exit.startedAt, true);
 }
 
@@ -181,6 +195,13 @@ function wasLost({ reason, message = '' }: ContainerStateTerminated): boolean {
   return (
     reason === 'ContainerStatusUnknown' || reason === 'Unknown' || message.startsWith('the shim of the container was killed')
   );
+}
+
+/** Whether the container was stopped with the rest of a pod that is to run again, as when its machine shuts down. */
+function endedWithSandbox(pod: Pod, { exitCode, reason, finishedAt = '' }: ContainerStateTerminated): boolean {
+  if (podIsTerminal(pod) || reason === 'OOMKilled' || !stopCodes.includes(exitCode)) return false;
+  const sandbox = pod.status?.conditions?.find(({ type }) => type === 'PodReadyToStartContainers');
+  return sandbox?.status === 'False' || Date.parse(sandbox?.lastTransitionTime ?? '') > Date.parse(finishedAt);
 }
 
 function lost({ pod, title }: Subject): Cause {

@@ -2,6 +2,7 @@ import { type Persisted, type Pod, resourceTypes, rootCaConfigMapName } from '@f
 import { type Finding, finding, refInSameNamespace } from '../finding.ts';
 import { didYouMean, flag, kubectl } from '../text.ts';
 import { namesOf, type PodLike, type View } from '../view.ts';
+import type { Cause } from './subject.ts';
 
 interface Reference {
   readonly kind: 'Secret' | 'ConfigMap';
@@ -22,10 +23,7 @@ export function missingReferences(view: View, pod: Persisted<Pod>): readonly Fin
   return referencesOf(pod).flatMap(({ kind, name, use, key = 'KEY', isOptional }) => {
     if (isOptional) return [];
     const isSecret = kind === 'Secret';
-    const found = isSecret
-      ? view.get(resourceTypes.secrets, namespace, name)
-      : view.get(resourceTypes.configMaps, namespace, name);
-    if (found !== null) return [];
+    if (referencedObject(view, pod, kind, name) !== null) return [];
 
     const isRootCa = !isSecret && name === rootCaConfigMapName;
     const names = isSecret ? namesOf(view, resourceTypes.secrets, namespace) : namesOf(view, resourceTypes.configMaps, namespace);
@@ -47,6 +45,44 @@ export function missingReferences(view: View, pod: Persisted<Pod>): readonly Fin
       root: refInSameNamespace(pod, kind, name),
     });
   });
+}
+
+/** The ConfigMaps and Secrets of a pod that exist, as far as the user may see. */
+export function referencedObjects(view: View, pod: Persisted<Pod>): readonly Persisted[] {
+  return referencesOf(pod).flatMap(({ kind, name }) => referencedObject(view, pod, kind, name) ?? []);
+}
+
+function referencedObject(view: View, { metadata }: Pod, kind: string, name: string): Persisted | null | undefined {
+  return kind === 'Secret'
+    ? view.get(resourceTypes.secrets, metadata.namespace, name)
+    : view.get(resourceTypes.configMaps, metadata.namespace, name);
+}
+
+/**
+ * Explains a kubelet's message that a Secret or ConfigMap is not found, where `missingReferences` has not: it has been created
+ * since, or the user may not list its kind.
+ */
+export function reportedAsMissing(view: View, pod: Persisted<Pod>, message: string): Cause | undefined {
+  const [, word, name = ''] = /\b(secret|configmap) "([^"]+)" not found/.exec(message) ?? [];
+  if (word === undefined) return undefined;
+
+  const kind = word === 'secret' ? 'Secret' : 'ConfigMap';
+  const root = refInSameNamespace(pod, kind, name);
+  if (!referencedObject(view, pod, kind, name))
+    return {
+      reason: `Missing${kind}`,
+      cause: `${kind} "${name}" does not exist in namespace ${pod.metadata.namespace}`,
+      evidence: [`The kubelet did not find it when it last tried to start pod ${pod.metadata.name}.`],
+      fix: `Create the ${kind}, or correct its name in the pod spec.`,
+      root,
+    };
+  return {
+    reason: 'RetryPending',
+    isNormal: true,
+    cause: `${kind} "${name}" exists now, but the kubelet has not tried to start pod ${pod.metadata.name} again yet`,
+    fix: 'Wait: the kubelet retries by itself.',
+    root,
+  };
 }
 
 /** The Secrets that a pod's containers read. */

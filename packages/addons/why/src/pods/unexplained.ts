@@ -1,6 +1,7 @@
 import { type Persisted, type Pod, podIsTerminal, resourceTypes } from '@flotilla/api';
 import { type Finding, finding } from '../finding.ts';
 import { eventsShownMax, settlingSeconds } from '../limits.ts';
+import { isRecovering } from '../repairs.ts';
 import { kubectlOn } from '../text.ts';
 import { conditionOf, eventsOf, eventTime, isRecent, quotable, type View } from '../view.ts';
 import { workloadScope } from '../workloads.ts';
@@ -28,7 +29,7 @@ export function unexplainedPod(view: View, pod: Persisted<Pod>): readonly Findin
   );
   if (since === undefined || isRecent(view, since, settlingSeconds + Math.max(0, ...delays))) return [];
   const pull = ongoingPull(view, pod);
-  if (pull.length > 0 || isStarting(view, pod)) return pull;
+  if (pull.length > 0 || isStarting(view, pod) || isRecovering(view, pod)) return pull;
   const containers = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])]
     .filter(({ ready }) => !ready)
     .map(({ name, state }) => `Container ${name}: ${(state?.waiting ?? state?.terminated)?.reason ?? 'running, but not ready'}`);

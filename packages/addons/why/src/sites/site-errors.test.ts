@@ -140,8 +140,65 @@ test('a pod that is added does not hide the errors of the others', () => {
   assert.equal(problems([...site, pod('new', '10.0.0.8', 5), traffic(broken)]).length, 1);
 });
 
-test('a site is no problem once its visitors have left, or if it is scaled to zero', () => {
-  assert.deepEqual(problems([...site, traffic(broken, { pauseSeconds: 300 })]), []);
+test('a site whose last requests failed stays a problem until later ones succeed', () => {
+  const causes = (figures: string) => problems([...site, traffic(figures, { pauseSeconds: 480 })]).map(({ cause }) => cause);
+  assert.deepEqual(causes('25/50'), ['Ingress shop answered 50 % of its last requests with a server error (5xx)']);
+  assert.equal(causes(broken).length, 1);
+  for (const harmless of [`${broken} 0/1`, '1/1', '0/50 1/1', '90/90/90']) assert.deepEqual(causes(harmless), [], harmless);
+});
+
+const written = (object: Persisted, seconds: number, annotations: object = {}): Persisted => ({
+  ...object,
+  metadata: {
+    ...object.metadata,
+    annotations: { ...object.metadata.annotations, ...annotations },
+    managedFields: [{ time: ago(seconds) }, { time: ago(1), subresource: 'status' }],
+  },
+});
+const blamed = (objects: readonly Persisted[]) => problems([...objects, traffic(broken)])[0]?.cause.split(', since ')[1];
+
+test('a rollout after a release is blamed, but one during it is part of it', () => {
+  const objects = [ingress, service, deployment(), replicaSet(80), pod('a', '10.0.0.7')];
+  assert.equal(blamed([...objects, written(release(7, 200), 190)]), 'revision 4 of Deployment web');
+  assert.equal(blamed([...objects, written(release(7, 200), 70)]), 'release 7 of shop');
+});
+
+test('a restored revision has the time of its return, even if it was scaled later', () => {
+  const restored = written(replicaSet(9_000), 10, { 'deployment.kubernetes.io/revision-history': '2' });
+  const { metadata, ...rest } = pod('a', '10.0.0.7');
+  const objects = [ingress, service, deployment(), restored, { ...rest, metadata: { ...metadata, creationTimestamp: ago(75) } }];
+  const [found] = problems([...objects, release(7, 260), traffic(broken)]);
+  assert.equal(
+    found?.evidence[1],
+    'The last change before the errors is revision 4 of Deployment web, at 2026-01-01 09:58:45 UTC.',
+  );
+});
+
+test("an edit of a Service or of a pod's ConfigMap is blamed, unless it came after the errors", () => {
+  const spec = { containers: [{ name: 'c', envFrom: [{ configMapRef: { name: 'prices' } }] }] };
+  const rest = [ingress, deployment(), replicaSet(9_000), release(7, 300), { ...pod('a', '10.0.0.7'), spec }];
+  const prices = make('ConfigMap', 'prices');
+  assert.equal(blamed([...rest, service, written(prices, 70)]), 'the edit of ConfigMap prices');
+  assert.equal(blamed([...rest, written(service, 65), written(prices, 70)]), 'the edit of Service web');
+  assert.equal(blamed([...rest, service, written(prices, 10)]), 'release 7 of shop');
+});
+
+test("the rollout of the application's database is blamed, but not that of another application", () => {
+  const database = (mark: object) => [
+    make('StatefulSet', 'db', { spec: { template: {} } }, mark),
+    make('ControllerRevision', 'db-x', { revision: 2 }, { ...ownedBy('StatefulSet', 'db'), creationTimestamp: ago(70) }),
+    make(
+      'Pod',
+      'db-0',
+      {},
+      { ...ownedBy('StatefulSet', 'db'), labels: { 'controller-revision-hash': 'db-x' }, creationTimestamp: ago(68) },
+    ),
+  ];
+  assert.equal(blamed([...site, release(7, 300), ...database(marked)]), 'revision 2 of StatefulSet db');
+  assert.equal(blamed([...site, release(7, 300), ...database({})]), 'release 7 of shop');
+});
+
+test('a site that is scaled to zero is no problem', () => {
   assert.deepEqual(problems([ingress, service, deployment(0), traffic(broken, { failingAddresses: [] })]), []);
 });
 

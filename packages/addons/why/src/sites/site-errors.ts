@@ -7,11 +7,12 @@ import { ingressBackends } from '../kinds/ingress.ts';
 import { routeBackends, routeTypes } from '../kinds/route.ts';
 import { podsOf } from '../kinds/service.ts';
 import { endpointDelaySeconds, lastOutputSeconds, sitePodsMax } from '../limits.ts';
+import { referencedObjects } from '../pods/references.ts';
 import { kubectlOn } from '../text.ts';
 import { conditionOf, namesOf, type View, withheldEvidence } from '../view.ts';
 import { workloadOf } from '../workloads.ts';
 import { currentErrorRun, type ErrorRun } from './error-run.ts';
-import { type Blame, blameFor, releasesOf, rolloutsOf } from './last-change.ts';
+import { type Blame, blameFor, editsOf, releasesOf, rolloutsOf } from './last-change.ts';
 import { loggedError } from './logged-error.ts';
 
 interface Site {
@@ -95,15 +96,20 @@ function explain(view: View, { object, backends }: Site, run: ErrorRun, addresse
   // Nor are any in for a release that may have repaired it.
   if (releases.some(({ atMs }) => atMs > run.lastMs)) return [];
 
-  const blame = blameFor(run, [releases, rolloutsOf(view, pods)], view.nowMs);
+  const services = failing.map(({ service }) => service);
+  const edits = editsOf([object, ...services, ...pods.flatMap((pod) => referencedObjects(view, pod))]);
+  const blame = blameFor(run, [releases, rolloutsOf(view, workloads), edits], view.nowMs);
   const share = Math.round((100 * run.errors) / run.requests);
   const since = blame?.isClose ? `, since ${blame.change.title}` : '';
   const wayBack = blame?.hasWorked ? undefined : blame?.change.wayBack;
   const found = finding(object, {
     reason: 'ServerErrors',
-    cause: `${object.kind} ${object.metadata.name} answers ${share} % of its requests with a server error (5xx)${since}`,
+    cause: `${object.kind} ${object.metadata.name} ${run.isOngoing ? `answers ${share} % of its` : `answered ${share} % of its last`} requests with a server error (5xx)${since}`,
     evidence: [
       `Of ${run.requests} requests since ${timeText(run.firstMs)}, ${run.errors} have failed.${run.healthyMs === undefined ? ' There are no earlier figures.' : ''}`,
+      run.isOngoing
+        ? undefined
+        : `It has had no visitor since ${timeText(run.lastMs)}. If it works again, a visit ends this problem.`,
       blame && blameText(blame),
       loggedError(view, pods.slice(0, sitePodsMax), run.lastMs - lastOutputSeconds * 1_000) ??
         (pods[0] && withheldEvidence(view, pods[0])),
@@ -115,7 +121,6 @@ function explain(view: View, { object, backends }: Site, run: ErrorRun, addresse
     command: wayBack ?? (pods[0] && kubectlOn(pods[0], 'logs')),
   });
 
-  const services = failing.map(({ service }) => service);
   const behind = new Set([...services, ...workloads]);
   const chain = [object, ...services.slice(0, 1), ...workloads.slice(0, 1)].map(refOf);
   return [{ ...found, chain, affected: [object, ...behind].map(refOf) }];

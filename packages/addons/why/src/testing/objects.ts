@@ -6,7 +6,7 @@ const now = '2026-01-01T10:00:00Z';
 export const ago = (seconds: number) => new Date(Date.parse(now) - seconds * 1_000).toISOString();
 
 export function make(kind: string, name: string, rest: object = {}, metadata: object = {}): Persisted {
-  const namespace = ['Node', 'Namespace'].includes(kind) ? {} : { namespace: 'default' };
+  const namespace = ['Node', 'Namespace', 'IngressClass'].includes(kind) ? {} : { namespace: 'default' };
   return {
     apiVersion: 'v1',
     kind,

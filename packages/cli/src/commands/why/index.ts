@@ -1,21 +1,36 @@
 import { hasReason, type Persisted, resourceTypes } from '@flotilla/api';
+import { within } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { openCluster, StateDir } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
-import { diagnose, diagnoseCluster, diagnoseConnection, type Report, renderReport, renderWarnings } from '@flotilla/why';
+import {
+  diagnose,
+  diagnoseApplication,
+  diagnoseCluster,
+  diagnoseConnection,
+  type Report,
+  renderReport,
+  renderWarnings,
+} from '@flotilla/why';
 import { withSelectedCluster } from '../../cluster-name.ts';
 import { findResource } from '../../find-resource.ts';
 import { renderColumns } from '../columns.ts';
 import { defineCommand } from '../command.ts';
 import { hostWarnings } from '../host-warnings.ts';
 import { addKubeconfigFlag, type KubeconfigFlags } from '../kubeconfig-flag.ts';
+import { withMachineState } from './machine-state.ts';
 
 type Flags = KubeconfigFlags & {
   readonly namespace?: string;
+  readonly app?: string;
   readonly to?: string;
   readonly scores?: boolean;
   readonly output: string;
 };
+
+const partial = { isPartialUseful: true } as const;
+/** How long to wait for the check that a namespace exists. */
+const namespaceCheckMs = 5_000;
 
 export const why = defineCommand<Flags>({
   name: 'why',
@@ -25,6 +40,7 @@ export const why = defineCommand<Flags>({
     addKubeconfigFlag(command);
     command
       .option('-n, --namespace <name>', "the object's namespace; without an object, check only this namespace")
+      .option('--app <name>', 'check an application of "flotilla deploy"')
       .option('--to <service>', 'check the connection from a pod to svc/NAME[.NAMESPACE][:PORT]')
       .option('--scores', "show the scheduler's result for a pod on each node")
       .option('-o, --output <format>', 'text or json', 'text');
@@ -33,7 +49,9 @@ export const why = defineCommand<Flags>({
     if (flags.output !== 'text' && flags.output !== 'json')
       throw new ConfigError(`unknown output format "${flags.output}"; use text or json`);
 
-    const isWholeCluster = first === undefined && flags.namespace === undefined;
+    if (flags.app !== undefined && first !== undefined) throw new ConfigError('name either an object or --app, but not both');
+
+    const isWholeCluster = first === undefined && flags.namespace === undefined && flags.app === undefined;
     const state = new StateDir(flags.stateDir);
     const warnings = (isWholeCluster ? hostWarnings(state, systemClock.wallMs(), flags.kubeconfig) : []).map((warning) => ({
       ...warning,
@@ -48,15 +66,20 @@ export const why = defineCommand<Flags>({
         if (!isWholeCluster || flags.kubeconfig !== undefined) throw error;
         const { reportOnWorker } = await import('./on-worker.ts');
         // If this fails too, the first error says where to run the command.
-        const partial = await reportOnWorker(state).catch(() => undefined);
-        if (partial === undefined) throw error;
-        return partial;
+        const ofWorker = await reportOnWorker(state).catch(() => undefined);
+        if (ofWorker === undefined) throw error;
+        return ofWorker;
       }
-      return reportOn(client, second === undefined ? first : `${first}/${second}`, flags);
+      const opened = client;
+      const ask = () => reportOn(opened, second === undefined ? first : `${first}/${second}`, flags);
+      if (flags.kubeconfig !== undefined) return ask();
+      return (await import('./with-hosts.ts')).reportWithHosts(opened, state, ask, isWholeCluster);
     };
 
     try {
-      const report = await openAndDiagnose();
+      const report = await (flags.kubeconfig === undefined
+        ? withMachineState(state, flags.selection, openAndDiagnose)
+        : openAndDiagnose());
       warnings.push(...(report.warnings ?? []));
       const text = renderReport(report).flatMap((piece) => (typeof piece === 'string' ? [piece] : ['', renderColumns(piece)]));
       console.log(
@@ -82,27 +105,36 @@ async function reportOn(client: ApiClient, object: string | undefined, flags: Fl
     throw new ConfigError(`${flags.scores ? '--scores' : '--to'} needs a pod: flotilla why pod/NAME`);
   if (flags.to !== undefined && flags.scores) throw new ConfigError('--to and --scores cannot be combined');
 
-  if (type === undefined || name === undefined) return reportOnCluster(client, flags);
   const namespace = flags.namespace ?? client.defaultNamespace;
+  if (flags.app !== undefined) return reportOnApplication(client, namespace, flags.app);
+  if (type === undefined || name === undefined) return reportOnCluster(client, flags.namespace);
   if (flags.to !== undefined) return reportOnConnection(client, namespace, name, flags.to);
   const found: Persisted = await client.resource(type).get(name, type.namespaced ? { namespace } : {});
-  return diagnose(client, type, found, { placement: flags.scores ? 'always' : 'unschedulable', includesTraffic: true });
+  return diagnose(client, type, found, {
+    ...partial,
+    placement: flags.scores ? 'always' : 'unschedulable',
+    includesTraffic: true,
+  });
 }
 
-async function reportOnCluster(client: ApiClient, flags: Flags): Promise<Report> {
-  // Check that the namespace exists, so that a typo is not reported as healthy. Ignore Forbidden, because
-  // the user may still be allowed to read the objects in it.
-  if (flags.namespace !== undefined)
-    await client
-      .resource(resourceTypes.namespaces)
-      .get(flags.namespace)
-      .catch((error: unknown) => {
-        if (!hasReason(error, 'Forbidden')) throw error;
-      });
+async function reportOnCluster(client: ApiClient, namespace: string | undefined): Promise<Report> {
+  // Check that the namespace exists, so that a typo is not reported as healthy. Ignore other errors, because
+  // the user may still be able to read the objects in it.
+  if (namespace !== undefined) {
+    const read = (signal: AbortSignal) => client.resource(resourceTypes.namespaces).get(namespace, { signal });
+    await within(client.clock, namespaceCheckMs, read).catch((error: unknown) => {
+      if (hasReason(error, 'NotFound')) throw error;
+    });
+  }
+  return diagnoseCluster(client, { ...partial, namespace });
+}
 
-  const ask = () => diagnoseCluster(client, { namespace: flags.namespace });
-  if (flags.namespace !== undefined || flags.kubeconfig !== undefined) return ask();
-  return (await import('./with-hosts.ts')).reportWithHosts(client, new StateDir(flags.stateDir), ask);
+async function reportOnApplication(client: ApiClient, namespace: string, name: string): Promise<Report> {
+  const report = await diagnoseApplication(client, { namespace, name }, partial);
+  if (report !== undefined) return report;
+  throw new ConfigError(
+    `namespace ${namespace} has no objects of an application "${name}" that you may read; "flotilla releases" lists the applications, and -n chooses another namespace`,
+  );
 }
 
 async function reportOnConnection(client: ApiClient, namespace: string, podName: string, to: string): Promise<Report> {
@@ -111,9 +143,14 @@ async function reportOnConnection(client: ApiClient, namespace: string, podName:
   if (service === undefined) throw new ConfigError(`--to "${to}" is not a Service; use svc/NAME[.NAMESPACE][:PORT]`);
 
   const pod = await client.resource(resourceTypes.pods).get(podName, { namespace });
-  return diagnoseConnection(client, pod, {
-    namespace: other,
-    name: service,
-    port: /^\d+$/.test(port ?? '') ? Number(port) : port,
-  });
+  return diagnoseConnection(
+    client,
+    pod,
+    {
+      namespace: other,
+      name: service,
+      port: /^\d+$/.test(port ?? '') ? Number(port) : port,
+    },
+    partial,
+  );
 }

@@ -64,6 +64,25 @@ export class WhyRule {
     );
   }
 
+  /**
+   * Waits until the whole cluster has a problem, and each narrower question gets the same causes.
+   * @param isHarmful false if the questions are about objects that the fault spares, and so must get no cause
+   */
+  async agrees(fault: string, questions: readonly string[], isHarmful: boolean): Promise<void> {
+    const causesFor = async (question: string) => {
+      const { stdout, stderr } = await this.#ask([...question.split(' ').filter(Boolean), '-o', 'json']);
+      assert.notEqual(stdout, '', stderr);
+      const { findings }: { findings: readonly WhyFinding[] } = JSON.parse(stdout);
+      return findings.map(({ cause }) => cause).sort();
+    };
+    const attempt = async () => {
+      const [ofCluster = [], ...others] = await Promise.all(['', ...questions].map(causesFor));
+      assert.notDeepEqual(ofCluster, []);
+      assert.deepEqual(others, Array(questions.length).fill(isHarmful ? ofCluster : []));
+    };
+    await eventually(`why gives one answer about ${fault}`, attempt, limits.clearedMs, pollMs);
+  }
+
   #until(what: string, sinceMs: number, limitMs: number, check: (findings: readonly WhyFinding[]) => void) {
     const attempt = async (): Promise<readonly WhyFinding[]> => {
       const tookMs = Date.now() - sinceMs;

@@ -13,20 +13,53 @@ const { after, before, describe, test } = fileRequires(namespaceHosts, machineHo
 interface Fault {
   /** The cause of the only finding. */
   readonly cause: RegExp;
+  /** For a fault on several nodes. */
+  readonly count?: number;
+  /** The site keeps working. */
+  readonly isHarmless?: boolean;
   inject(): Promise<unknown>;
   /** @param command the fix that `why` has printed */
   repair(command: string): Promise<unknown>;
 }
 
-async function drill(t: TestContext, rule: WhyRule, { cause, inject, repair }: Fault): Promise<void> {
+const metadata = { name: 'web', namespace: 'shop', annotations: { 'flotilla.local/application': 'shop/shop' } };
+const labels = { app: 'web' };
+const container = { name: 'web', image: 'flotilla/hello', readinessProbe: { tcpSocket: { port: 8080 }, periodSeconds: 2 } };
+const template = { metadata: { labels }, spec: { containers: [container], tolerations: [{ operator: 'Exists' }] } };
+const path = { path: '/', pathType: 'Prefix', backend: { service: { name: 'web', port: { number: 80 } } } };
+/** An application with a site, and a pod on every node. */
+const shop = JSON.stringify({
+  apiVersion: 'v1',
+  kind: 'List',
+  items: [
+    { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } },
+    { apiVersion: 'apps/v1', kind: 'DaemonSet', metadata, spec: { selector: { matchLabels: labels }, template } },
+    { apiVersion: 'v1', kind: 'Service', metadata, spec: { selector: labels, ports: [{ port: 80, targetPort: 8080 }] } },
+    {
+      apiVersion: 'networking.k8s.io/v1',
+      kind: 'Ingress',
+      metadata,
+      spec: { rules: [{ host: 'shop.test', http: { paths: [path] } }] },
+    },
+  ],
+});
+const rolledOut = 'rollout status -n shop daemonset/web --timeout=120s';
+const questions = ['-n shop', '-n shop ingress/web', '-n shop --app shop'];
+
+async function drill(
+  t: TestContext,
+  rule: WhyRule,
+  { cause, count = 1, isHarmless = false, inject, repair }: Fault,
+): Promise<void> {
   await inject();
   const injectedMs = Date.now();
   let command = '';
   try {
     const findings = await rule.names(t.name, cause);
     t.diagnostic(`named after ${Date.now() - injectedMs} ms`);
-    assert.equal(findings.length, 1, findings.map((one) => one.cause).join('\n'));
+    assert.equal(findings.length, count, findings.map((one) => one.cause).join('\n'));
     command = findings[0]?.fix.command ?? '';
+    await rule.agrees(t.name, questions, !isHarmless);
   } finally {
     await repair(command);
   }
@@ -40,6 +73,8 @@ describe('why names each fault of flotilla lab once, and its advice repairs it',
   const rule = new WhyRule((args) => cluster.flotilla('why', ...args));
   before(async () => {
     cluster = await TestCluster.start({ hosts: 'namespaces', controlPlanes: 1, nodes: 2, bare: true });
+    await cluster.kubectl(['apply', '-f', '-'], { input: shop });
+    await cluster.kubectl(rolledOut.split(' '));
     await rule.namesNone('the start');
   });
   after(() => cluster?.wipe());
@@ -61,8 +96,16 @@ describe('why names each fault of flotilla lab once, and its advice repairs it',
     'lab cut node-2': /node-2, the network is cut/,
     'stop proxy-1': /node-1, proxy-1 is stopped/,
   };
-  for (const [line, cause] of Object.entries(faults))
-    test(line, (t) => drill(t, rule, { cause, inject: () => flotilla(line), repair: follow }));
+  for (const [line, cause] of Object.entries(faults)) {
+    const isHarmless = /kubelet|scheduler/.test(line);
+    test(line, (t) => drill(t, rule, { cause, isHarmless, inject: () => flotilla(line), repair: follow }));
+  }
+
+  for (const addon of ['gateway', 'dns']) {
+    const onBoth = (command: string) => () => Promise.all([1, 2].map((index) => flotilla(`${command} ${addon}-${index}`)));
+    const cause = new RegExp(`^(?=.*node-1, ${addon}-1 is stopped)(?=.*node-2, ${addon}-2 is stopped)`, 's');
+    test(`stop every ${addon}`, (t) => drill(t, rule, { cause, count: 2, inject: onBoth('stop'), repair: onBoth('start') }));
+  }
 
   test('lab kill, repeatedly', (t) =>
     drill(t, rule, {
@@ -103,6 +146,7 @@ describe('why names each fault of a host or its network once', () => {
     await sh('cp', 'flotilla init');
     const join = await sh('cp', 'flotilla token create --print-join-command');
     await Promise.all(['n1', 'n2'].map((name) => sh(name, join)));
+    await sh('cp', `eval "$(flotilla env)"; echo '${shop}' | kubectl apply -f -; kubectl ${rolledOut}`);
   });
   after(() => machines?.end());
 
@@ -147,6 +191,7 @@ describe('why names each fault of a host or its network once', () => {
     },
     "a firewall in front of the kubelet's port": {
       cause: /^The control plane cannot reach the kubelet of node n2$/,
+      isHarmless: true,
       ...onWire('tcp dport 10250'),
     },
     'a process that hangs': {
