@@ -4,9 +4,10 @@ import { type Persisted, resourceTypes, statusErrors } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { analyseCluster } from './analysers.ts';
 import { withHostProblems } from './host-problems.ts';
-import { diagnose, diagnoseApplication, diagnoseApplications, diagnoseCluster, type Report } from './report.ts';
+import { diagnose, diagnoseApplication, diagnoseCluster, type Report } from './report.ts';
 import { clientOf } from './testing/client.ts';
 import { ago, make, ready, viewOf } from './testing/objects.ts';
+import { podEvent, podWith } from './testing/pods.ts';
 
 const system = { namespace: 'kube-system' };
 const marked = { annotations: { 'flotilla.local/application': 'default/shop' } };
@@ -68,7 +69,6 @@ async function narrowAnswers(client: ApiClient) {
     diagnose(client, resourceTypes.namespaces, make('Namespace', 'default'), withTraffic),
     diagnose(client, resourceTypes.ingresses, ingress, withTraffic),
     diagnoseApplication(client, { namespace: 'default', name: 'shop' }),
-    diagnoseApplications(client, { namespace: 'default' }).then(({ applications }) => applications[0]),
   ]);
   return reports.map(causesOf);
 }
@@ -89,7 +89,7 @@ for (const [cause, faults] of Object.entries(outages))
   test(`every question gets the one cause "${cause}"`, async () => {
     const client = clientOf(cluster(faults));
     const whole = await diagnoseCluster(client);
-    assert.deepEqual([causesOf(whole), ...(await narrowAnswers(client))], Array(6).fill([cause]));
+    assert.deepEqual([causesOf(whole), ...(await narrowAnswers(client))], Array(5).fill([cause]));
     assert.deepEqual(whole.findings[0]?.chain[0]?.kind, 'Ingress');
     assert.doesNotMatch(JSON.stringify(whole), /Patroni/);
   });
@@ -105,8 +105,20 @@ for (const [title, faults] of Object.entries(harmless))
   test(`a site has no problem if ${title}`, async () => {
     const client = clientOf(cluster(faults));
     assert.equal((await diagnoseCluster(client)).findings.length, 1);
-    assert.deepEqual(await narrowAnswers(client), Array(5).fill([]));
+    assert.deepEqual(await narrowAnswers(client), Array(4).fill([]));
   });
+
+test('a probe that times out behind the firewall of its node is no second problem', () => {
+  const reasons = (message: string, ...conditions: readonly object[]) => {
+    const objects = [node('n', ...conditions), podWith({ readinessProbe: { tcpSocket: { port: 80 } } })];
+    const event = podEvent('Unhealthy', `Readiness probe failed: dial tcp 10.0.0.1:80: ${message}`);
+    return analyseCluster(viewOf([...objects, event])).map(({ reason }) => reason);
+  };
+  const firewall = problem('ServiceProblem', 'NoReply');
+  assert.deepEqual(reasons('i/o timeout', firewall), ['ServicesUnreachable']);
+  assert.deepEqual(reasons('connection refused', firewall), ['ServicesUnreachable', 'ProbeFails']);
+  assert.deepEqual(reasons('i/o timeout'), ['ProbeFails']);
+});
 
 const withoutGateway = cluster({ gateway: { b: false }, b: stopped('gateway-1') });
 

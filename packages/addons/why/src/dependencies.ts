@@ -68,10 +68,18 @@ export function withSharedFaults(view: View, objects: readonly Persisted[], own:
   const graph = new Dependencies(view);
   const shared = group(objects.flatMap((object) => graph.faultsOf(object)));
   const evidence = new Map(shared.map((found) => [found.id, found.evidence]));
-  return group([...shared, ...own.filter(({ id }) => !graph.explained.has(id))]).map((found) => ({
+  const remaining = own.filter((found) => !graph.explained.has(found.id) && !isBlockedProbe(found, shared));
+  return group([...shared, ...remaining]).map((found) => ({
     ...found,
     evidence: evidence.get(found.id) ?? found.evidence,
   }));
+}
+
+/** A firewall that keeps pods from their node also drops their responses to its kubelet, which is no fault of the application. */
+function isBlockedProbe({ reason, cause, affected }: Finding, shared: readonly Finding[]): boolean {
+  if ((reason !== 'ProbeFails' && reason !== 'ProbeKills') || !/timeout|deadline exceeded/i.test(cause)) return false;
+  const blocked = shared.find((fault) => fault.reason === 'ServicesUnreachable')?.affected.map(refKey) ?? [];
+  return affected.every((ref) => ref.kind !== 'Pod' || blocked.includes(refKey(ref)));
 }
 
 class Dependencies {

@@ -13,7 +13,6 @@ export { type ReportOutput, renderReport, renderWarnings } from './render.ts';
 export {
   diagnose,
   diagnoseApplication,
-  diagnoseApplications,
   diagnoseCluster,
   diagnoseConnection,
   diagnoseInfrastructure,

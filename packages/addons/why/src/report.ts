@@ -124,26 +124,6 @@ export async function diagnoseCluster(
   return { ...report, summary, checkedNothing: true };
 }
 
-export interface ApplicationsReport {
-  /** Every application that has an object which the user may read, also those without a problem. */
-  readonly applications: readonly ApplicationFindings[];
-  /** What could not be checked. While there is any, an application without findings is not known to be healthy. */
-  readonly skipped: readonly string[];
-}
-
-/**
- * Finds what harms each application, from one snapshot. The findings are those of a report on its namespace.
- * @throws StatusError or ConnectionError if the API server fails
- */
-export async function diagnoseApplications(
-  client: ApiClient,
-  { namespace, ...options }: Omit<SnapshotOptions, 'allNamespaces'> & Pick<ClusterOptions, 'namespace'> = {},
-): Promise<ApplicationsReport> {
-  const snapshot = new Snapshot(client, { ...options, allNamespaces: namespace === undefined });
-  const applications = await snapshot.settle((view) => byApplication(view, analyseCluster(view, namespace), namespace));
-  return { applications, skipped: [...snapshot.skipped] };
-}
-
 /**
  * The report on one application.
  * @returns undefined if the namespace has none of its objects that the user may read

@@ -73,7 +73,7 @@ describe('why names each fault of flotilla lab once, and its advice repairs it',
   const rule = new WhyRule((args) => cluster.flotilla('why', ...args));
   before(async () => {
     cluster = await TestCluster.start({ hosts: 'namespaces', controlPlanes: 1, nodes: 2, bare: true });
-    await cluster.kubectl(['apply', '-f', '-'], { input: shop });
+    await cluster.kubectl(['apply', '-f', '-'], { stdin: shop });
     await cluster.kubectl(rolledOut.split(' '));
     await rule.namesNone('the start');
   });

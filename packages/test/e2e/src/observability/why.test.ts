@@ -166,6 +166,8 @@ describe('flotilla why', () => {
       [['friend', '--to', 'pod/client'], /is not a Service/],
       [['widget/a'], /doesn't have a resource type "widget"/],
       [['-n', 'defualt'], /"defualt" not found/],
+      [['--app', 'shop'], /no objects of an application "shop"/],
+      [['--app', 'shop', 'svc/hello'], /either an object or --app/],
     ] as const;
     for (const [args, message] of cases) {
       const { code, stderr } = await cluster.flotilla('why', ...args);
