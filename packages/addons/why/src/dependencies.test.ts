@@ -120,6 +120,15 @@ test('a probe that times out behind the firewall of its node is no second proble
   assert.deepEqual(reasons('i/o timeout'), ['ProbeFails']);
 });
 
+test('a cluster that runs without DNS harms no application', async () => {
+  const addressed = make('Node', 'a', {
+    status: { ...ready('True'), addresses: [{ type: 'InternalIP', address: '192.0.2.1' }] },
+  });
+  const client = clientOf([ingress, ...backend, addressed]);
+  assert.equal((await diagnoseCluster(client)).findings[0]?.reason, 'MissingClusterDns');
+  assert.deepEqual(await narrowAnswers(client), Array(4).fill([]));
+});
+
 const withoutGateway = cluster({ gateway: { b: false }, b: stopped('gateway-1') });
 
 test('a stopped gateway harms neither a workload, nor a release, nor the Ingress of another controller', async () => {

@@ -160,12 +160,12 @@ class Dependencies {
     return faults.length > 0 && (controllerOf() ?? gatewayControllerName) === gatewayControllerName ? faults : [];
   }
 
-  /** Cluster DNS may also be missing, or be served by the user's pods. */
+  /** Cluster DNS may also be served by the user's pods. Nothing depends on one that was never installed. */
   #ofDns(): readonly Finding[] {
     return this.#once('dns', () => {
       const builtIn = this.#ofAddon(dnsAddon);
       if (builtIn.length > 0) return builtIn;
-      return dnsProblems(this.#view).filter(({ reason }) => reason === 'NoEndpoints' || reason === 'MissingClusterDns');
+      return dnsProblems(this.#view).filter(({ reason }) => reason === 'NoEndpoints');
     });
   }
 

@@ -5,6 +5,7 @@ import {
   isOfRevision,
   type Persisted,
   type Pod,
+  podIsTerminal,
   releaseRecordLabel,
   resourceTypes,
   revisionHistoryAnnotation,
@@ -65,6 +66,7 @@ export function rolloutsOf(view: View, workloads: readonly Persisted[]): readonl
   const keys = new Set(workloads.map(keyOf));
   const pods = [...new Set(workloads.map(({ metadata }) => metadata.namespace))]
     .flatMap((namespace) => view.list(resourceTypes.pods, namespace) ?? [])
+    .filter((pod) => !podIsTerminal(pod) && pod.metadata.deletionTimestamp === undefined)
     .filter((pod) => keys.has(keyOf(workloadOf(view, pod))));
 
   return [...Map.groupBy(pods, (pod) => revisionOf(view, pod))].flatMap(([revision, own]) => {
