@@ -16,7 +16,8 @@ function storageOf(items: Map<string, string>) {
 /** A browser without a session, and the tokens that its server has ended. */
 function browser() {
   const state = { stored: new Map<string, string>(), ended: [] as string[], unreachableFor: '' };
-  async function fetch(_: string, { headers }: { headers: { authorization: string } }) {
+  async function fetch(path: string, { headers }: { headers: { authorization: string } }) {
+    if (path === '/healthz') return { ok: true };
     const token = headers.authorization.replace('Bearer ', '');
     if (token === state.unreachableFor) throw new Error('offline');
     state.ended.push(token);

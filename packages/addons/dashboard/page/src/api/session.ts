@@ -21,6 +21,8 @@ type Ending = 'unconfirmed' | 'refused';
 export const token = signal<string | undefined>(localStorage.getItem(key) ?? undefined);
 /** Whether the API has refused the token. The page then stays only for the sake of an unsaved edit. */
 export const isRefused = signal(false);
+/** Whether this page still holds data of a user who has signed out, because it could not be reloaded. */
+let holdsEarlierUser = false;
 
 /** Ends the session that this one replaces, because the browser could no longer sign out of it. */
 export async function signIn(value: string): Promise<void> {
@@ -28,6 +30,7 @@ export async function signIn(value: string): Promise<void> {
   storeReplaced(earlier.filter((one) => one !== value));
   localStorage.setItem(key, value);
   sessionStorage.removeItem(endingKey);
+  if (holdsEarlierUser) return location.reload();
   token.value = value;
   await endReplaced();
 }
@@ -42,8 +45,18 @@ export async function signOut(): Promise<void> {
 
   const haveEnded = await Promise.all(tokens.map(endOnServer));
   if (haveEnded.every(Boolean)) sessionStorage.removeItem(endingKey);
-  // A reload ensures that the next user sees none of this user's data.
-  location.replace('/');
+  await leave(() => location.replace('/'));
+}
+
+/**
+ * A reload ensures that the next user sees none of this user's data. Without a server it would end on the browser's error page,
+ * so it then waits until the next sign-in.
+ */
+async function leave(reload: () => void): Promise<void> {
+  const response = await fetch('/healthz', { signal: AbortSignal.timeout(signOutTimeoutMs) }).catch(() => undefined);
+  if (response?.ok === true) return reload();
+  holdsEarlierUser = true;
+  token.value = undefined;
 }
 
 /** Asks for another token at the same URL. */
@@ -96,5 +109,5 @@ async function endOnServer(bearer: string | undefined): Promise<boolean> {
 
 /** Reloads when another tab signs in or out. */
 addEventListener('storage', (event) => {
-  if (event.key === key) location.reload();
+  if (event.key === key) void leave(() => location.reload());
 });
