@@ -4,9 +4,12 @@ import { analysers } from './analysers.ts';
 import { type ReportOutput, renderReport } from './render.ts';
 import { diagnose } from './report.ts';
 
-export type { Finding, Fix, ObjectRef, Warning } from './finding.ts';
+export { analyseCluster } from './analysers.ts';
+export { byApplication } from './applications.ts';
+export { type Finding, type Fix, type ObjectRef, refOf, type Warning } from './finding.ts';
 export { type HostProblems, withHostProblems } from './host-problems.ts';
 export { type BackupSchedule, backupScheduleOf } from './infrastructure/backup.ts';
+export { lastCompleteBackup } from './infrastructure/restore-advice.ts';
 export { Redactor } from './logs/redact.ts';
 export type { NodePlacement } from './placement.ts';
 export { type ReportOutput, renderReport, renderWarnings } from './render.ts';
@@ -19,7 +22,10 @@ export {
   diagnoseStoreLearners,
   type Report,
 } from './report.ts';
+export { Snapshot } from './snapshot.ts';
+export type { View } from './view.ts';
 export { diskWarnings } from './warnings.ts';
+export { workloadOf } from './workloads.ts';
 
 /** The kinds that have an analyser of their own, by plural. */
 export const explainedKinds: readonly string[] = analysers.map(({ type }) => type.plural);

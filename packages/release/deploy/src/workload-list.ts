@@ -1,6 +1,15 @@
 import { resourceTypes } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
-import { type Live, type Named, nameIn, podSpecOf, readAll, readLive, type Session } from '@flotilla/records';
+import {
+  type Live,
+  type Named,
+  nameIn,
+  podSpecOf,
+  readAll,
+  readLive,
+  type Session,
+  whereApplicationsAre,
+} from '@flotilla/records';
 import { referencesOf } from './plan/references.ts';
 import type { SessionOptions } from './run/with-session.ts';
 
@@ -39,8 +48,10 @@ export async function readWorkloads(
   const read = [];
   for (const workload of workloads) {
     const live = await readLive(session, workload);
-    if (live === undefined)
-      throw new ConfigError(`${nameIn(session.home, workload)} does not exist in namespace ${workload.namespace}`);
+    if (live === undefined) {
+      const where = await whereApplicationsAre(session, workload.namespace);
+      throw new ConfigError(`${nameIn(session.home, workload)} does not exist in namespace ${workload.namespace}${where}`);
+    }
     read.push({ ...workload, live });
   }
   return read;

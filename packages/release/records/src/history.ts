@@ -51,8 +51,25 @@ export class History {
   }
 
   static async open(reader: Reader, application: Application): Promise<History> {
-    const { client, signal } = reader;
     const [heads, key] = await Promise.all([listHeads(reader, application.namespace, application.name), readSigningKey(reader)]);
+    return History.#decode(reader, application, heads, key);
+  }
+
+  /** @returns the histories of a namespace's applications, from one list; undefined if the user may not list the records */
+  static async openAll(reader: Reader, namespace: string): Promise<readonly History[] | undefined> {
+    const [heads, key] = await Promise.all([listHeads(reader, namespace), readSigningKey(reader)]);
+    if (heads === undefined) return undefined;
+    const byName = Map.groupBy(heads, ({ metadata }) => metadata.labels?.[releaseRecordLabel] ?? '');
+    const names = [...byName.keys()].filter((name) => name !== '').sort();
+    return Promise.all(names.map((name) => History.#decode(reader, { namespace, name }, byName.get(name), key)));
+  }
+
+  static async #decode(
+    { client, signal }: Reader,
+    application: Application,
+    heads: readonly Secret[] | undefined,
+    key: string | undefined,
+  ): Promise<History> {
     const history = new History(application, heads !== undefined, key);
     const readPart = ({ name, namespace }: PartName) =>
       client.resource(resourceTypes.secrets).get(name, { namespace, signal }).catch(ignoreNotFound).catch(ignoreForbidden);

@@ -13,8 +13,9 @@ export {
   setApplication,
   toApplicationName,
 } from './application.ts';
-export { findApplication, noRecordText } from './find-application.ts';
+export { findApplication, noRecordText, whereApplicationsAre } from './find-application.ts';
 export { History, listApplications } from './history.ts';
+export { type LastRelease, lastReleaseIn } from './last-release.ts';
 export { type ListedRelease, listReleases } from './list-releases.ts';
 export {
   annotationOf,

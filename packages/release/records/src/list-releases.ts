@@ -1,6 +1,6 @@
 import { ConfigError } from '@flotilla/base';
 import { findApplication } from './find-application.ts';
-import { History, listApplications } from './history.ts';
+import { History } from './history.ts';
 import { nameIn } from './objects.ts';
 import type { ReleaseRecord } from './record.ts';
 import type { Session } from './session.ts';
@@ -22,11 +22,13 @@ export async function listReleases(
   app: string | undefined,
 ): Promise<{ readonly releases: readonly ListedRelease[]; readonly warnings: readonly string[] }> {
   const namespace = options.namespace ?? options.client.defaultNamespace;
-  const applications = app === undefined ? await listApplications(options, namespace) : [await findApplication(options, app)];
-  if (applications === undefined)
+  const histories =
+    app === undefined
+      ? await History.openAll(options, namespace)
+      : [await History.open(options, await findApplication(options, app))];
+  if (histories === undefined)
     throw new ConfigError(`you may not read the records of releases, which are Secrets in namespace ${namespace}`);
 
-  const histories = await Promise.all(applications.map((application) => History.open(options, application)));
   return {
     releases: histories.flatMap(({ application, records }) =>
       records.map(({ number, result, origin, returnsTo, time, user, commit, images, objects }) => ({

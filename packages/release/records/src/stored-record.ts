@@ -31,7 +31,7 @@ export function recordName({ name }: Application, number: number): string {
   return `flotilla-release.${name}.${number}`;
 }
 
-export function numberOf(application: Application, { metadata }: Secret): number | undefined {
+export function numberOf(application: Application, { metadata }: Pick<Secret, 'metadata'>): number | undefined {
   const number = Number(metadata.name?.split('.').at(-1));
   return Number.isSafeInteger(number) && metadata.name === recordName(application, number) ? number : undefined;
 }

@@ -3,6 +3,7 @@ import { within } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { openCluster, StateDir } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
+import { whereApplicationsAre } from '@flotilla/records';
 import {
   diagnose,
   diagnoseApplication,
@@ -132,9 +133,9 @@ async function reportOnCluster(client: ApiClient, namespace: string | undefined)
 async function reportOnApplication(client: ApiClient, namespace: string, name: string): Promise<Report> {
   const report = await diagnoseApplication(client, { namespace, name }, partial);
   if (report !== undefined) return report;
-  throw new ConfigError(
-    `namespace ${namespace} has no objects of an application "${name}" that you may read; "flotilla releases" lists the applications, and -n chooses another namespace`,
-  );
+  const where = await whereApplicationsAre({ client, signal: new AbortController().signal }, namespace, name);
+  const advice = where || '; "flotilla releases" lists the applications, and -n chooses another namespace';
+  throw new ConfigError(`namespace ${namespace} has no objects of an application "${name}" that you may read${advice}`);
 }
 
 async function reportOnConnection(client: ApiClient, namespace: string, podName: string, to: string): Promise<Report> {

@@ -17,6 +17,7 @@ import {
   type Session,
   shortName,
   textAt,
+  whereApplicationsAre,
   withAnnotation,
   withField,
 } from '@flotilla/records';
@@ -83,7 +84,8 @@ async function findConfiguration(session: Session, { kind, name }: Pick<Assignme
 
   const missing = kind === undefined ? `Secret or Deployment ${name}` : `${kind}/${name}`;
   const configMap = kind === undefined ? `, or a ConfigMap as configmap/${name}` : '';
-  throw new ConfigError(`namespace ${session.home} has no ${missing}; name another namespace with -n${configMap}`);
+  const advice = (await whereApplicationsAre(session, session.home)) || `; name another namespace with -n${configMap}`;
+  throw new ConfigError(`namespace ${session.home} has no ${missing}${advice}`);
 }
 
 /** @throws ConfigError unless the Deployment has exactly one Secret in `envFrom` */

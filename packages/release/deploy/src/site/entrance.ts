@@ -3,7 +3,7 @@ import { ignoreForbidden, type Session } from '@flotilla/records';
 import type { Entrance } from './addresses.ts';
 
 /** Detects how the cluster runs. For a user who may not list a cluster's machines, the node address is the API's host. */
-export async function entranceOf({ client, signal, apiHost }: Session): Promise<Entrance> {
+export async function entranceOf({ client, signal, apiHost }: Pick<Session, 'client' | 'signal' | 'apiHost'>): Promise<Entrance> {
   const read = (namespace: string, name: string) =>
     client.resource(resourceTypes.configMaps).get(name, { namespace, signal }).catch(ignoreNotFound).catch(ignoreForbidden);
   const [compose, kubeadmConfig, nodes] = await Promise.all([
