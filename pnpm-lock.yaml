@@ -243,6 +243,9 @@ importers:
       '@flotilla/client':
         specifier: workspace:*
         version: link:../../lib/client
+      '@flotilla/deploy':
+        specifier: workspace:*
+        version: link:../../release/deploy
       '@flotilla/http':
         specifier: workspace:*
         version: link:../../lib/http

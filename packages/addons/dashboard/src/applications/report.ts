@@ -1,9 +1,39 @@
-import { apiVersionOf, type Event, hasReason, resourceTypes, siteTraffic, trafficIn } from '@flotilla/api';
+import { resourceTypes, trafficIn } from '@flotilla/api';
 import { shellWords } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
-import { listMembers, type Member, siteTypes } from './members.ts';
-import type { Application, ApplicationReport, Release } from './report-types.ts';
+import {
+  type ApplicationSummary,
+  changesOf,
+  errorShareText,
+  type Members,
+  siteTypes,
+  surveyApplications,
+  trafficEventsIn,
+} from '@flotilla/deploy/summary';
+import { contentOf, History, imagesOf, lastGood, markOf } from '@flotilla/records';
+import { refOf, type View } from '@flotilla/why';
+import type { Application, ApplicationList, ApplicationReport, ListedApplication, Release } from './report-types.ts';
+import { serviceOf, volumesOf } from './services.ts';
 import { summarize } from './traffic-summary.ts';
+
+interface Options {
+  readonly signal: AbortSignal;
+  readonly openPorts: Set<string>;
+}
+
+/** @throws StatusError */
+export async function applicationList(
+  client: ApiClient,
+  namespace: string | undefined,
+  options: Options,
+): Promise<ApplicationList> {
+  const { applications, isHidden, skipped } = await surveyApplications(client, { ...options, namespace });
+  return { applications: applications.map(({ summary }) => listed(summary)), isHidden, skipped };
+}
+
+function listed(summary: ApplicationSummary): ListedApplication {
+  return { ...summary, errorShare: summary.traffic && errorShareText(summary.traffic) };
+}
 
 /**
  * What the page of an application shows. Records stay on the server, because they hold the values of Secrets.
@@ -12,74 +42,69 @@ import { summarize } from './traffic-summary.ts';
 export async function applicationReport(
   client: ApiClient,
   application: Application,
-  signal: AbortSignal,
+  options: Options,
 ): Promise<ApplicationReport> {
-  const { namespace, name } = application;
-  const [{ members, hiddenKinds }, events, history] = await Promise.all([
-    listMembers(client, namespace),
-    trafficEvents(client, namespace),
-    historyOf(client, application, signal),
-  ]);
+  const { namespace } = application;
+  const history = await History.open({ client, signal: options.signal }, application);
+  const survey = (scope: string | undefined) => surveyApplications(client, { ...options, namespace: scope, quotesLogs: true });
+  const spansNamespaces = history.newest?.objects.some((entry) => (entry.namespace ?? namespace) !== namespace) === true;
+  const everywhere = spansNamespaces ? await survey(undefined) : undefined;
+  const { applications, snapshot, skipped, memoryOf } = everywhere?.isHidden === false ? everywhere : await survey(namespace);
 
-  const nowMs = client.clock.wallMs();
-  const own = members.filter((member) => member.application.namespace === namespace && member.application.name === name);
-  const isSite = ({ type }: Member) => siteTypes.includes(type);
-  const refOf = ({ type, object }: Member) => ({
-    apiVersion: apiVersionOf(type),
-    kind: type.kind,
-    namespace,
-    name: object.metadata.name,
-  });
-  const trafficOf = (uid: string | undefined) => {
-    const published = (events ?? []).filter(({ involvedObject }) => involvedObject.uid === uid);
-    return summarize(trafficIn(published, nowMs).periods);
+  const found = applications.find(({ summary }) => markOf(summary) === markOf(application));
+  const { workloads = [], claims = [], sites = [] } = found?.members ?? {};
+  const details = await snapshot.settle((view) => ({
+    volumes: volumesOf(view, workloads, claims),
+    ...sitesOf(view, namespace, sites),
+  }));
+  return {
+    nowMs: snapshot.nowMs,
+    summary: found && listed(found.summary),
+    findings: found?.findings ?? [],
+    skipped: everywhere?.isHidden
+      ? ['its objects in other namespaces, because you may not list all namespaces', ...skipped]
+      : skipped,
+    services: workloads.map((workload) => serviceOf(workload, memoryOf)),
+    ...details,
+    releases: releasesOf(history),
+    recordWarnings: history.warnings,
+    areRecordsHidden: !history.isReadable,
   };
-  const sites = own.filter(isSite).map((site) => ({ ...refOf(site), traffic: trafficOf(site.object.metadata.uid) }));
+}
+
+function sitesOf(
+  view: View,
+  namespace: string,
+  sites: Members['sites'],
+): Pick<ApplicationReport, 'sites' | 'unreadSites' | 'isTrafficHidden'> {
+  const trafficOf = (home: string | undefined, uid: string | undefined) =>
+    summarize(trafficIn(trafficEventsIn(view, home).get(uid) ?? [], view.nowMs).periods);
 
   // The roles `view` and `edit` do not cover routes, but the Events name those that have visitors.
-  const namedKinds = events === undefined ? [] : siteTypes.map(({ kind }) => kind).filter((kind) => hiddenKinds.includes(kind));
-  const named = new Map((events ?? []).map(({ involvedObject }) => [involvedObject.uid, involvedObject]));
-  const unreadSites = [...named.values()].flatMap(({ apiVersion = '', kind = '', name: site = '', uid }) =>
-    namedKinds.includes(kind) ? { apiVersion, kind, namespace, name: site, traffic: trafficOf(uid) } : [],
-  );
+  const hiddenKinds = siteTypes.filter((type) => view.list(type, namespace) === undefined).map(({ kind }) => kind);
+  const unreadSites = [...trafficEventsIn(view, namespace).values()].flatMap(([event]) => {
+    const { apiVersion = '', kind = '', name = '', uid } = event?.involvedObject ?? {};
+    return hiddenKinds.includes(kind) ? { apiVersion, kind, namespace, name, traffic: trafficOf(namespace, uid) } : [];
+  });
   return {
-    nowMs,
-    workloads: own.filter((member) => !isSite(member)).map(refOf),
-    sites,
+    sites: sites.map((site) => ({ ...refOf(site), traffic: trafficOf(site.metadata.namespace, site.metadata.uid) })),
     unreadSites,
-    hiddenKinds: hiddenKinds.filter((kind) => !namedKinds.includes(kind)),
-    isTrafficHidden: events === undefined,
-    ...history,
+    isTrafficHidden: view.list(resourceTypes.events, namespace) === undefined,
   };
 }
 
-/** @returns undefined if the user may not list them */
-async function trafficEvents(client: ApiClient, namespace: string): Promise<readonly Event[] | undefined> {
-  try {
-    return (await client.resource(resourceTypes.events).list({ namespace, fieldSelector: `reason=${siteTraffic.reason}` })).items;
-  } catch (error) {
-    if (hasReason(error, 'Forbidden')) return undefined;
-    throw error;
-  }
-}
-
-async function historyOf(
-  client: ApiClient,
-  application: Application,
-  signal: AbortSignal,
-): Promise<Pick<ApplicationReport, 'releases' | 'recordWarnings' | 'areRecordsHidden'>> {
-  // Loaded on demand, because only this page needs it.
-  const { History } = await import('@flotilla/records');
-  const { records, warnings, isReadable } = await History.open({ client, signal }, application);
-  const current = records.findLast(({ result }) => result === 'good');
+function releasesOf({ application, records }: History): readonly Release[] {
+  const current = lastGood(records);
   const command = ['flotilla', 'deploy', '-n', application.namespace, `--app=${application.name}`, '--rollback'];
 
-  const releases = records.map((record): Release => {
-    const { number, result, origin, returnsTo, time, user, commit, images } = record;
+  return records.toReversed().map((record): Release => {
+    const { number, result, origin, returnsTo, time, user, commit, objects } = record;
     const isInPlace = record === current && records.every((later) => later.number <= number || later.result === 'undone');
     const isDestination = !isInPlace && (result === 'good' || result === 'withdrawn');
     const wayBack = isDestination ? shellWords(...command, String(number)) : undefined;
-    return { number, result, origin, returnsTo, time, user, commit, images, isInPlace, wayBack };
+    // The record's own list also has the images that it replaced.
+    const images = [...new Set(objects.flatMap((entry) => imagesOf(entry, contentOf(entry))))];
+    const changes = origin === 'removal' ? [] : changesOf(application.namespace, records, record);
+    return { number, result, origin, returnsTo, time, user, commit, images, changes, isInPlace, wayBack };
   });
-  return { releases: releases.toReversed(), recordWarnings: warnings, areRecordsHidden: !isReadable };
 }

@@ -125,6 +125,12 @@ export function testApplicationPage(test: (title: string, body: () => Promise<vo
     await page.getByText(loggedError).waitFor();
     assert.match(await card(2).innerText(), new RegExp(`current.*User\\s+\\S*admin.*Commit\\s+${commit}`, 's'));
     await page.getByText(/^Latency half within \d/).waitFor();
+    await page.getByRole('link', { name: /^http:\/\/shop\.localhost/ }).waitFor();
+    await page.locator('.health', { hasText: 'Failing' }).waitFor();
+    await card(2).getByText('Changed deployment/web: env').waitFor();
+    await page.getByRole('button', { name: 'Logs of web' }).click();
+    await page.getByRole('log').getByText(loggedError).first().waitFor();
+    await page.getByRole('button', { name: 'Logs of web' }).click();
     const sent = await (await page.waitForResponse(/application-report/)).text();
     assert.ok(![password, btoa(password)].some((value) => sent.includes(value)), sent);
 

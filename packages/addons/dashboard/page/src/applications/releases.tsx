@@ -1,4 +1,6 @@
 import type { ApplicationReport, Release } from '../../../src/applications/report-types.ts';
+import { shortenHashes } from '../objects/template-changes.ts';
+import { Command } from '../shell/command.tsx';
 
 const resultTexts: Readonly<Record<Release['result'], string>> = {
   good: 'succeeded',
@@ -57,17 +59,48 @@ function ReleaseCard({ release, isSuggested }: { readonly release: Release; read
         <dt>Commit</dt>
         <dd>{commit ?? <span class="quiet">not recorded</span>}</dd>
         <dt>Images</dt>
-        <dd>{images.map((image) => image.replace(/(@sha256:\w{12})\w+$/, '$1…')).join(', ') || 'none'}</dd>
+        <dd>{shortenHashes(images.join(', ')) || 'none'}</dd>
+        {release.origin !== 'removal' && (
+          <>
+            <dt>Changes</dt>
+            <dd>
+              <Changes changes={release.changes} />
+            </dd>
+          </>
+        )}
       </dl>
       {wayBack !== undefined && (
         <details open={isSuggested}>
           <summary>{`Go back to release ${number}`}</summary>
-          <code class="command">{wayBack}</code>
+          <Command text={wayBack} />
           <p class="quiet">
             Add <code>--dry-run</code> to see the plan first. A rollback does not undo a migration.
           </p>
         </details>
       )}
     </article>
+  );
+}
+
+const actionTexts = { create: 'Created', update: 'Changed', remove: 'Removed' } as const;
+
+function Changes({ changes }: Pick<Release, 'changes'>) {
+  if (changes === undefined) return <span class="quiet">unknown, because the record before it is not available</span>;
+  if (changes.length === 0) return <span class="quiet">none</span>;
+
+  const objectsOf = (wanted: keyof typeof actionTexts) => changes.filter(({ action }) => action === wanted);
+  return (
+    <ul>
+      {objectsOf('update').map(({ object, details, images }) => (
+        <li key={object}>
+          {`${actionTexts.update} ${object}${details.length > 0 ? `: ${details.join(', ')}` : ''}`}
+          {images.length > 0 && <span class="quiet">{` (now ${shortenHashes(images.join(', '))})`}</span>}
+        </li>
+      ))}
+      {(['create', 'remove'] as const).map((action) => {
+        const names = objectsOf(action).map(({ object }) => object);
+        return names.length > 0 && <li key={action}>{`${actionTexts[action]} ${names.join(', ')}`}</li>;
+      })}
+    </ul>
   );
 }

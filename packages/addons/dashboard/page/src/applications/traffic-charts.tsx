@@ -1,9 +1,11 @@
 import type { Minute, Release, TrafficSummary } from '../../../src/applications/report-types.ts';
+import { spread, timeRange } from './chart-layout.ts';
 
 const minuteMs = 60_000;
 /** The plot area; labels are drawn around it. */
 const size = { width: 260, height: 80 } as const;
-const margin = { left: 50, top: 18, right: 16, bottom: 20 } as const;
+const margin = { left: 50, top: 24, right: 16, bottom: 20 } as const;
+const labelCharacterWidth = 7;
 /** The last bound that gateways measure. */
 const slowestSeconds = 10;
 
@@ -65,16 +67,23 @@ interface BarsProps extends Timeline {
   readonly isWrong?: boolean;
 }
 
-/** One bar for each minute of the last hour, and a line for each release. */
+/** One bar for each minute since the first request of the last hour, and a line for each release. */
 function Bars({ title, summary, unit, minutes, releases, nowMs, valueOf: read, textOf, isWrong }: BarsProps) {
-  const toMs = (Math.floor(nowMs / minuteMs) + 1) * minuteMs;
-  const fromMs = toMs - 61 * minuteMs;
+  const { fromMs, toMs } = timeRange(minutes[0]?.atMs ?? nowMs, nowMs);
   const x = (atMs: number) => (size.width * (atMs - fromMs)) / (toMs - fromMs);
   const peak = Math.max(0, ...minutes.map(read));
   const heightOf = (minute: Minute) => (read(minute) === 0 ? 0 : Math.max(1, (size.height * read(minute)) / peak));
 
-  const marks = releases.map(({ number, time }) => ({ number, at: x(Date.parse(time)) })).filter(({ at }) => at >= 0);
-  const hasRoom = (index: number) => index === 0 || (marks[index - 1]?.at ?? 0) - (marks[index]?.at ?? 0) > 20;
+  const marks = releases
+    .map(({ number, time }) => ({ number, at: Math.min(size.width, x(Date.parse(time))) }))
+    .filter(({ at }) => at >= 0)
+    .sort((a, b) => a.at - b.at || a.number - b.number);
+  const labelWidth = labelCharacterWidth * `#${releases[0]?.number}`.length + 4;
+  const labelXs = spread(
+    marks.map(({ at }) => at),
+    Math.min(labelWidth, (size.width + margin.left) / marks.length),
+    size.width,
+  );
   const box = [-margin.left, -margin.top, margin.left + size.width + margin.right, margin.top + size.height + margin.bottom];
   return (
     <figure class="chart">
@@ -110,8 +119,8 @@ function Bars({ title, summary, unit, minutes, releases, nowMs, valueOf: read, t
         ))}
         {marks.map(({ number, at }, index) => (
           <g key={number}>
-            <line class="released" x1={at} x2={at} y1={-4} y2={size.height} />
-            {hasRoom(index) && <text x={at} y={-7} text-anchor="middle">{`#${number}`}</text>}
+            <polyline class="released" points={`${labelXs[index]},-10 ${at},0 ${at},${size.height}`} />
+            <text x={labelXs[index]} y={-13} text-anchor="middle">{`#${number}`}</text>
           </g>
         ))}
       </svg>

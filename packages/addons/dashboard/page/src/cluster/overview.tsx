@@ -1,7 +1,8 @@
-import { useEffect, useState } from 'preact/hooks';
-import { api, type KubeObject } from '../api/api.ts';
+import type { KubeObject } from '../api/api.ts';
 import { countText, type Resource, resourceOf, resourceOfKind, titleOf } from '../api/resources.ts';
 import { isConfined } from '../api/scope.ts';
+import { usePoll } from '../api/use-poll.ts';
+import { ApplicationsOverview } from '../applications/application-list.tsx';
 import { timeOf } from '../objects/journey.ts';
 import { Age } from '../shell/age-text.tsx';
 import { NamespacePicker, selectedNamespace } from '../shell/namespace-picker.tsx';
@@ -22,7 +23,7 @@ const counted: readonly (readonly [group: string, plural: string])[] = [
   ['', 'persistentvolumeclaims'],
 ];
 
-/** Problems with their causes, the cluster map, resource usage and recent warnings. A user of some namespaces sees one of them. */
+/** Applications, problems with their causes, the map, resource usage and warnings. A user of some namespaces sees one of them. */
 export function Overview() {
   const nodes = resourceOf('', 'nodes');
   const pods = resourceOf('', 'pods');
@@ -39,6 +40,7 @@ export function Overview() {
             <Count key={resource.plural} resource={resource} namespace={namespace} />
           ))}
       </header>
+      <ApplicationsOverview namespace={namespace} />
       <div class="columns">
         <ClusterProblems namespace={namespace} />
         {nodes && pods && !isConfined() && <ClusterMap kinds={{ nodes, pods }} />}
@@ -64,18 +66,10 @@ const warningsShown = 8;
 
 /** Events are numerous and short-lived, so they are polled, not watched. */
 function Warnings({ namespace }: { readonly namespace: string }) {
-  const [events, setEvents] = useState<readonly KubeObject[]>([]);
-  useEffect(() => {
-    const within = namespace && `/namespaces/${encodeURIComponent(namespace)}`;
-    const load = () =>
-      api<{ items: readonly KubeObject[] }>(`/api/v1${within}/events?fieldSelector=type=Warning&limit=500`).then(
-        ({ items }) => setEvents([...items].sort((a, b) => timeOf(b) - timeOf(a)).slice(0, warningsShown)),
-        () => {},
-      );
-    void load();
-    const timer = setInterval(() => document.visibilityState === 'visible' && void load(), warningsEveryMs);
-    return () => clearInterval(timer);
-  }, []);
+  const within = namespace && `/namespaces/${encodeURIComponent(namespace)}`;
+  const path = `/k8s/api/v1${within}/events?fieldSelector=type=Warning&limit=500`;
+  const { value } = usePoll<{ readonly items: readonly KubeObject[] }>(path, warningsEveryMs);
+  const events = (value?.items ?? []).toSorted((a, b) => timeOf(b) - timeOf(a)).slice(0, warningsShown);
   if (events.length === 0) return null;
   return (
     <>

@@ -5,6 +5,7 @@ import type { KubeObject } from '../api/api.ts';
 import { forbiddenText } from '../api/forbidden-text.ts';
 import { countText, isPods, type Resource, resourceOfKind } from '../api/resources.ts';
 import { usePoll } from '../api/use-poll.ts';
+import { Command } from '../shell/command.tsx';
 import { Link, objectPath } from '../shell/routing.tsx';
 import { runningText } from '../tables/crash-status.ts';
 import { TableHead } from '../tables/table-head.tsx';
@@ -76,15 +77,20 @@ function ReportView({ report, error }: { readonly report: Report | undefined; re
       {!showsAll && findings.length > shownAtFirst && (
         <button type="button" onClick={() => setShowsAll(true)}>{`Show all ${findings.length}`}</button>
       )}
-      {skipped.length > 0 && (
-        <details class="quiet">
-          <summary>{`${countText(skipped.length, 'resource type')} not checked`}</summary>
-          {skipped.map((reason) => (
-            <p key={reason}>{forbiddenText(reason)}</p>
-          ))}
-        </details>
-      )}
+      <NotChecked skipped={skipped} />
     </>
+  );
+}
+
+export function NotChecked({ skipped }: Pick<Report, 'skipped'>) {
+  if (skipped.length === 0) return null;
+  return (
+    <details class="quiet">
+      <summary>{`${countText(skipped.length, 'resource type')} not checked`}</summary>
+      {skipped.map((reason) => (
+        <p key={reason}>{forbiddenText(reason)}</p>
+      ))}
+    </details>
   );
 }
 
@@ -107,7 +113,7 @@ export function FindingCard({ finding: { reason, cause, chain, affected, evidenc
       <p>
         <b>Fix:</b> {fix.text}
       </p>
-      {fix.command !== undefined && <code class="command">{fix.command}</code>}
+      {fix.command !== undefined && <Command text={fix.command} />}
     </article>
   );
 }

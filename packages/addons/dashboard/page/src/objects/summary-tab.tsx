@@ -6,6 +6,7 @@ import { Why } from '../cluster/why.tsx';
 import { Age } from '../shell/age-text.tsx';
 import { Link, objectPath } from '../shell/routing.tsx';
 import { NodeUsage, PodUsage } from '../usage/usage.tsx';
+import { WorkloadUsage } from '../usage/workload-usage.tsx';
 import { ContentSummary } from './content-summary.tsx';
 import { timeOf } from './journey.ts';
 import { Containers } from './pod-containers.tsx';
@@ -31,6 +32,7 @@ export function SummaryTab({ resource, object }: SummaryProps) {
         <Why resource={resource} object={object} />
       )}
       <WorkloadImages object={object} />
+      <WorkloadUsage resource={resource} object={object} />
       <RelationMap resource={resource} object={object} />
       {resource.plural === 'pods' && (
         <>

@@ -10,7 +10,7 @@ import { useNowMs } from '../use-now.ts';
 import { listColumns } from './list-columns.ts';
 import { ListRow } from './list-row.tsx';
 import { phoneLayout } from './phone-rows.ts';
-import { useUsageColumns } from './pod-usage-columns.ts';
+import { memoryTotalText, useUsageColumns } from './pod-usage-columns.ts';
 import { problemOf } from './problems.ts';
 import { matching, parseFilter } from './row-filter.ts';
 import { type Row, type ShownTable, sorted, widthOf } from './table-rows.ts';
@@ -130,6 +130,7 @@ function List({ resource, namespace, table, atMs, moment, notice }: ShownListPro
           <input type="checkbox" checked={wide} onChange={() => setQuery({ wide: wide ? '' : '1' })} /> All columns
         </label>
         <TimePicker moment={moment} />
+        {isPods(resource) && <span class="quiet">{memoryTotalText(rows)}</span>}
       </header>
       {problem !== undefined && <p class="problem">{problem}</p>}
       {notice !== undefined && <p class="notice">{notice}</p>}

@@ -3,13 +3,13 @@ import { mebibytesQuantity } from '@flotilla/base';
 import { useMemo } from 'preact/hooks';
 import { fetchFromServer, type ObjectMeta } from '../api/api.ts';
 import { isDenied, useLoad } from '../api/use-poll.ts';
-import { noMetricsText } from '../usage/usage-values.ts';
+import { bytesText, noMetricsText } from '../usage/usage-values.ts';
 import type { Column, Row, ShownTable } from './table-rows.ts';
 
 const everyMs = 15_000;
 
 interface PodMetrics {
-  readonly metadata: Pick<ObjectMeta, 'name' | 'namespace'>;
+  readonly metadata: Pick<ObjectMeta, 'name' | 'namespace' | 'labels'>;
   readonly containers: readonly { readonly usage: { readonly cpu: string; readonly memory: string } }[];
 }
 
@@ -20,11 +20,37 @@ const usageColumns: readonly Column[] = [
 
 const keyOf = ({ namespace, name }: PodMetrics['metadata']) => `${namespace}/${name}`;
 
+/** In cores or bytes. */
+export function totalOf(pods: readonly PodMetrics[], resource: 'cpu' | 'memory'): number {
+  const containers = pods.flatMap((pod) => pod.containers);
+  return containers.reduce((sum, { usage }) => sum + Number(parseQuantity(usage[resource]).nano) / 1e9, 0);
+}
+
 /** The cells of `kubectl top pods`. Each has one unit, so that they sort. */
-export function usageCells({ containers }: PodMetrics): readonly string[] {
-  const total = (resource: 'cpu' | 'memory') =>
-    containers.reduce((sum, { usage }) => sum + Number(parseQuantity(usage[resource]).nano) / 1e9, 0);
-  return [`${Math.ceil(total('cpu') * 1_000)}m`, mebibytesQuantity(total('memory'))];
+export function usageCells(pod: PodMetrics): readonly string[] {
+  return [`${Math.ceil(totalOf([pod], 'cpu') * 1_000)}m`, mebibytesQuantity(totalOf([pod], 'memory'))];
+}
+
+/** @param namespace '' for all; undefined requests nothing */
+export function usePodMetrics(namespace: string | undefined): {
+  readonly items?: readonly PodMetrics[];
+  readonly failure?: unknown;
+} {
+  const scope = namespace && `/namespaces/${encodeURIComponent(namespace)}`;
+  const path = scope === undefined ? undefined : `/k8s/apis/metrics.k8s.io/v1beta1${scope}/pods`;
+  // A failure counts as a result, because the columns then give way to a notice, and no old value stays.
+  const load = (signal: AbortSignal) =>
+    fetchFromServer<{ readonly items: readonly PodMetrics[] }>(path ?? '', { signal }).catch((failure: unknown) => ({ failure }));
+  return useLoad(path, load, everyMs).value ?? {};
+}
+
+/** The memory of each row that `useUsageColumns` has extended. */
+const rowBytes = new WeakMap<Row, number>();
+
+/** Such as `120 MiB of memory in total`; empty unless these are measured pods. */
+export function memoryTotalText(rows: readonly Row[]): string {
+  const bytes = rows.reduce((sum, row) => sum + (rowBytes.get(row) ?? 0), 0);
+  return bytes === 0 ? '' : `${bytesText(bytes)} of memory in total`;
 }
 
 /** Adds CPU and memory to a table of pods, if the user may read their metrics. */
@@ -33,24 +59,22 @@ export function useUsageColumns(
   isOfPods: boolean,
   namespace: string,
 ): { readonly table: ShownTable; readonly notice: string | undefined } {
-  const scope = namespace === '' ? '' : `/namespaces/${encodeURIComponent(namespace)}`;
-  const path = isOfPods ? `/k8s/apis/metrics.k8s.io/v1beta1${scope}/pods` : undefined;
-  // A failure counts as a result, because the columns then give way to a notice, and no old value stays.
-  const load = (signal: AbortSignal): Promise<{ readonly items?: readonly PodMetrics[]; readonly failure?: unknown }> =>
-    fetchFromServer<{ readonly items: readonly PodMetrics[] }>(path ?? '', { signal }).catch((failure: unknown) => ({ failure }));
-  const { items, failure } = useLoad(path, load, everyMs).value ?? {};
+  const { items, failure } = usePodMetrics(isOfPods ? namespace : undefined);
   const measured = useMemo(
     // Rows are immutable, so only those that changed are extended again.
-    () =>
-      items && { cells: new Map(items.map((item) => [keyOf(item.metadata), usageCells(item)])), rows: new WeakMap<Row, Row>() },
+    () => items && { pods: new Map(items.map((item) => [keyOf(item.metadata), item])), rows: new WeakMap<Row, Row>() },
     [items],
   );
   const shown = useMemo(() => {
     if (measured === undefined || table.columns.length === 0) return table;
     const extended = (row: Row): Row => {
-      const cells = measured.cells.get(keyOf(row.object.metadata)) ?? [];
-      const made = measured.rows.get(row) ?? { ...row, cells: [...row.cells, ...cells] };
+      const pod = measured.pods.get(keyOf(row.object.metadata));
+      const known = measured.rows.get(row);
+      if (known !== undefined || pod === undefined) return known ?? row;
+
+      const made = { ...row, cells: [...row.cells, ...usageCells(pod)] };
       measured.rows.set(row, made);
+      rowBytes.set(made, totalOf([pod], 'memory'));
       return made;
     };
     const { version, error, loaded } = table;

@@ -15,6 +15,8 @@ const span = signal<keyof typeof spans>('Last hour');
 /** The plot area; labels are drawn around it. */
 const size = { width: 260, height: 80 } as const;
 const margin = { left: 58, top: 8, right: 8, bottom: 20 } as const;
+/** A request or limit beyond this multiple of the peak is only named, because its line would flatten the curve. */
+const markFactorMax = 4;
 
 export function SpanChoice() {
   return (
@@ -48,7 +50,8 @@ export function Chart({ points, resource, marks = {} }: ChartProps) {
   const shown = points.filter(({ atMs }) => atMs >= last.atMs - spans[span.value]);
   const fromMs = Math.min(shown[0]?.atMs ?? last.atMs, last.atMs - 120_000);
   const peak = Math.max(...shown.map((point) => point[resource]));
-  const top = axisTop(Math.max(peak, ...Object.values(marks)), resource);
+  const top = axisTop(Math.max(peak, ...Object.values(marks).filter((value) => value <= markFactorMax * peak)), resource);
+  const drawn = Object.entries(marks).filter(([, value]) => value <= top);
   const x = (atMs: number) => (size.width * (atMs - fromMs)) / (last.atMs - fromMs);
   const y = (value: number) => size.height * (1 - value / top);
 
@@ -90,7 +93,7 @@ export function Chart({ points, resource, marks = {} }: ChartProps) {
             {new Date(fromMs + ((last.atMs - fromMs) * index) / 2).toLocaleTimeString([], { hour: '2-digit', minute: '2-digit' })}
           </text>
         ))}
-        {Object.entries(marks).map(([name, value]) => (
+        {drawn.map(([name, value]) => (
           <line key={name} class={name} x2={size.width} y1={y(value)} y2={y(value)} />
         ))}
         <path
