@@ -22,10 +22,10 @@ export async function proxyToApi(upstream: Upstream, request: FastifyRequest, re
   if (apiPathOf(url) === undefined) throw statusErrors.notFoundPath();
   const upgrade = upgradeOf(raw);
   if (upgrade !== undefined) {
-    proxyWebSocket(upstream, raw, upgrade.socket, upgrade.head);
+    await proxyWebSocket(upstream, raw, upgrade.socket, upgrade.head);
     return reply.hijack();
   }
-  const outgoing = upstream.open(method, url, headers);
+  const outgoing = await upstream.open(method, url, headers);
   closeSignal(reply).addEventListener('abort', () => outgoing.destroy());
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     outgoing.once('response', resolve);

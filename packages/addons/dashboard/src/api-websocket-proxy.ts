@@ -12,13 +12,13 @@ const bearerPrefix = 'base64url.bearer.authorization.k8s.io.';
 const plainProtocol = 'flotilla.local';
 
 /** Proxies a WebSocket to the API server: a watch, logs or exec. */
-export function proxyWebSocket(upstream: Upstream, request: IncomingMessage, client: Duplex, head: Buffer): void {
+export async function proxyWebSocket(upstream: Upstream, request: IncomingMessage, client: Duplex, head: Buffer): Promise<void> {
   const offered = (request.headers['sec-websocket-protocol'] ?? '').split(',').map((name) => name.trim());
   const bearer = offered.find((name) => name.startsWith(bearerPrefix));
   const protocols = offered.filter((name) => name !== '' && name !== bearer && name !== plainProtocol);
 
   const { 'sec-websocket-protocol': _, ...headers } = request.headers;
-  const outgoing = upstream.open('GET', request.url ?? '/', {
+  const outgoing = await upstream.open('GET', request.url ?? '/', {
     ...headers,
     ...(protocols.length > 0 && { 'sec-websocket-protocol': protocols.join(', ') }),
     ...(bearer !== undefined && {
@@ -46,5 +46,7 @@ export function proxyWebSocket(upstream: Upstream, request: IncomingMessage, cli
   });
 
   outgoing.once('error', () => client.destroy());
-  outgoing.end();
+  // The browser may have left while a credential plugin ran.
+  if (client.destroyed) outgoing.destroy();
+  else outgoing.end();
 }

@@ -3,6 +3,8 @@ import { ApiClient, loadKubeconfig } from '@flotilla/client';
 import { defineDaemon, integerFlag, listFlag, reloadingTls, requiredFlag } from '@flotilla/process';
 import { checkoutRoot } from '@flotilla/system';
 import { ApiClients } from './api-clients.ts';
+import { KubeconfigSession } from './kubeconfig-session.ts';
+import { isSupervised, privateOrigin } from './link-policy.ts';
 import { PageFiles } from './page-files.ts';
 import { PodPages } from './pod-pages/pod-pages.ts';
 import { serveDashboard } from './server.ts';
@@ -15,6 +17,7 @@ export interface Options {
   readonly clusterName?: string;
   readonly storeMetricsUrls: readonly string[];
   readonly supervisorSocket?: string;
+  readonly signInLink?: boolean;
   readonly tlsCertFile?: string;
   readonly tlsPrivateKeyFile?: string;
 }
@@ -22,13 +25,16 @@ export interface Options {
 export { createSignInLink } from '@flotilla/client/sign-in-link';
 
 const pageFolder = join(checkoutRoot, 'packages/addons/dashboard/page/bundle');
+const plainHttpText =
+  'no sign-in link is printed, because its session would cross the network in plain text; omit --bind-address, or set --tls-cert-file';
 
 export const daemon = defineDaemon<Options>({
   name: 'dashboard',
-  description: 'Serves the web dashboard, which acts with the permissions of the signed-in user',
+  description: "Serves the web dashboard, and prints a link that signs in with the kubeconfig's permissions",
   options(command) {
     command
-      .option('--kubeconfig <file>', "kubeconfig for the API server; a user's requests carry their own token")
+      .option('--kubeconfig <file>', 'kubeconfig for the API server; only the session of the printed link acts as its user')
+      .option('--no-sign-in-link', 'print no link, for a dashboard whose output others can read')
       .option('--bind-address <ip>', 'IP address to listen on', '127.0.0.1')
       .option('--cluster-name <name>', "the name that the dashboard shows (default: the API server's host)")
       .option('--supervisor-socket <path>', "control socket of a local cluster's supervisor, for the fault lab")
@@ -38,11 +44,16 @@ export const daemon = defineDaemon<Options>({
     integerFlag(command, 'port', 'port to listen on', 8_480, { min: 0, max: 65_535 });
   },
   async run(options, { clock, random, log, signal }) {
-    const connection = await loadKubeconfig(requiredFlag('kubeconfig', options.kubeconfig));
+    const path = requiredFlag('kubeconfig', options.kubeconfig);
+    const loaded = await loadKubeconfig(path);
+    const offersLink = options.signInLink !== false && !isSupervised(loaded, options.supervisorSocket);
+    // A workstation may be behind a proxy.
+    const connection = offersLink ? await loadKubeconfig(path, { usesProxyVariables: true }) : loaded;
     const clientOptions = { clock, random, log, userAgent: 'flotilla-dashboard' };
     const client = new ApiClient({ ...clientOptions, connection });
-    const upstream = new Upstream(connection);
-    const clients = new ApiClients(upstream, clientOptions);
+    const session = new KubeconfigSession(client);
+    const upstream = new Upstream(connection, session);
+    const clients = new ApiClients(upstream, session, clientOptions);
     const podPages = new PodPages(clock);
     const { tlsCertFile: cert, tlsPrivateKeyFile: key } = options;
     const close = await serveDashboard({
@@ -52,12 +63,20 @@ export const daemon = defineDaemon<Options>({
       upstream,
       client,
       clients,
+      session,
       log,
       page: new PageFiles(pageFolder),
       podPages,
       clusterName: options.clusterName ?? new URL(client.transport.server).hostname,
       storeUrls: options.storeMetricsUrls,
       supervisorSocket: options.supervisorSocket,
+      onListening(port) {
+        if (!offersLink) return;
+        const origin = privateOrigin(options, port);
+        if (origin === undefined) return log.warn({}, plainHttpText);
+        // biome-ignore lint/suspicious/noConsole: the link is for the user, and must stay out of the log
+        session.offer((code) => console.log(`Open this link to sign in. It works once.\n${origin}/login/${code}`));
+      },
     });
     if (!signal.aborted) await new Promise((resolve) => signal.addEventListener('abort', resolve, { once: true }));
     podPages.close();

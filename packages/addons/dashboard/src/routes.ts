@@ -9,12 +9,14 @@ import { capacity } from './capacity.ts';
 import { type ExplainPath, explain } from './explain.ts';
 import { type FindingsPath, findings } from './findings.ts';
 import { historyRoutes, namespaceSchema } from './history-routes.ts';
+import type { KubeconfigSession } from './kubeconfig-session.ts';
 import { callSupervisor } from './lab.ts';
 import { bodyBytesMax } from './limits.ts';
 import { findPodPort, type PortTarget, portTargetSchema } from './pod-pages/find-pod-port.ts';
 import type { PodPages } from './pod-pages/pod-pages.ts';
 import { raftMembers } from './raft.ts';
 import { redeemSignInCode } from './sign-in.ts';
+import { bearerOf } from './upstream.ts';
 import { namespacesOf } from './user-scope.ts';
 
 export interface RouteDeps {
@@ -22,6 +24,7 @@ export interface RouteDeps {
   readonly client: ApiClient;
   /** The clients of signed-in users. */
   readonly clients: ApiClients;
+  readonly session: KubeconfigSession;
   readonly podPages: PodPages;
   readonly clusterName: string;
   /** Metrics URLs of the store members. */
@@ -34,7 +37,7 @@ export const jsonHeaders = { 'cache-control': 'no-store', 'x-content-type-option
 
 /** The dashboard's own JSON API. Everything but `/sign-in` runs with the user's bearer token. */
 export function jsonRoutes(app: FastifyInstance, deps: RouteDeps): void {
-  const { client } = deps;
+  const { client, session } = deps;
   app.addHook('onRequest', async (_request, reply) => void reply.headers(jsonHeaders));
   // Bodies are JSON regardless of their content type.
   app.removeAllContentTypeParsers();
@@ -50,7 +53,8 @@ export function jsonRoutes(app: FastifyInstance, deps: RouteDeps): void {
     },
   );
   app.post<{ Body: { code?: unknown } }>('/sign-in', { schema: { body: { type: 'object' } } }, async ({ body: { code } }) => {
-    const token = typeof code === 'string' ? await redeemSignInCode(client, code, client.clock.wallMs()) : undefined;
+    if (typeof code !== 'string') throw statusErrors.unauthorized();
+    const token = (await session.redeem(code)) ?? (await redeemSignInCode(client, code, client.clock.wallMs()));
     if (token === undefined) throw statusErrors.unauthorized();
     return { token };
   });
@@ -58,14 +62,14 @@ export function jsonRoutes(app: FastifyInstance, deps: RouteDeps): void {
 }
 
 function tokenOf(request: FastifyRequest): string {
-  const token = /^Bearer (\S+)$/i.exec(request.headers.authorization ?? '')?.[1];
+  const token = bearerOf(request.headers);
   if (token === undefined) throw statusErrors.unauthorized();
   return token;
 }
 
 function userRoutes(
   app: FastifyInstance,
-  { client, clients, podPages, clusterName, storeUrls, supervisorSocket }: RouteDeps,
+  { client, clients, session, podPages, clusterName, storeUrls, supervisorSocket }: RouteDeps,
 ): void {
   app.decorateRequest('user');
   app.addHook('onRequest', async (request) => request.setDecorator('user', clients.of(tokenOf(request))));
@@ -76,6 +80,7 @@ function userRoutes(
   );
   app.post('/sign-out', async (request) => {
     podPages.endOf(user(request));
+    session.end(tokenOf(request));
     await endSession(user(request), tokenOf(request));
     return {};
   });
@@ -87,9 +92,9 @@ function userRoutes(
   app.get('/scope', async (request) => ({ namespaces: await namespacesOf(user(request), client) }));
   historyRoutes(app, client, user);
   app.get('/raft/members', (request) => raftMembers(storeUrls, user(request)));
-  applicationRoutes(app, user);
 
   const openPorts = new Set<string>();
+  applicationRoutes(app, user, openPorts);
   app.get<{ Params: ExplainPath }>('/why/:plural/:namespace/:name', (request) => explain(request.params, user(request)));
   app.get<{ Querystring: { namespace?: string } }>(
     '/findings',

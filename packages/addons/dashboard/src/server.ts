@@ -1,5 +1,6 @@
 import { createServer } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
 import { StatusError, statusErrors } from '@flotilla/api';
 import { errorMessage, hasCode, type Logger } from '@flotilla/base';
 import { ConnectionError } from '@flotilla/client';
@@ -19,6 +20,7 @@ export interface ServerOptions extends RouteDeps {
   readonly upstream: Upstream;
   readonly log: Logger;
   readonly page: PageFiles;
+  onListening(port: number): void;
 }
 
 /**
@@ -73,6 +75,7 @@ export async function serveDashboard(options: ServerOptions): Promise<() => Prom
 
   await app.ready();
   await listen(server, port, address);
+  options.onListening((server.address() as AddressInfo).port); // The cast is safe, because it listens on TCP.
   return () => {
     tls?.close();
     return app.close();

@@ -4,6 +4,7 @@ import { urlHost } from '@flotilla/base';
 import { type ConnectionConfig, dialOptionsOf } from '@flotilla/client';
 import { endToEndHeaders } from '@flotilla/http';
 import { nodeAgent } from '@flotilla/http/dial';
+import type { KubeconfigSession } from './kubeconfig-session.ts';
 
 /** Request headers that concern only the dashboard, and are not forwarded. */
 const ownHeaders: readonly string[] = ['host', 'cookie', 'origin', 'referer'];
@@ -23,17 +24,23 @@ export function apiPathOf(url: string): { readonly path: string; readonly asTabl
   return match === null ? undefined : { path: match[2] ?? '/', asTable: match[1] === 'table' };
 }
 
+export function bearerOf({ authorization = '' }: IncomingHttpHeaders): string | undefined {
+  return /^Bearer (\S+)$/i.exec(authorization)?.[1];
+}
+
 /**
- * Sends requests to the API servers as the calling user. The dashboard's own credentials are never
- * sent; only its servers and TLS verification settings are used.
+ * Sends requests to the API servers as the calling user. The credentials of the dashboard's kubeconfig are sent only for
+ * the session of its printed link.
  */
 export class Upstream {
   readonly #connection: ConnectionConfig;
   /** One per server. */
   readonly #agents: readonly Agent[];
+  readonly #session: KubeconfigSession;
   #server = 0;
 
-  constructor({ servers, ca, serverName, insecureSkipTlsVerify, proxyUrl }: ConnectionConfig) {
+  constructor({ servers, ca, serverName, insecureSkipTlsVerify, proxyUrl }: ConnectionConfig, session: KubeconfigSession) {
+    this.#session = session;
     this.#connection = {
       servers,
       ...(ca !== undefined && { ca }),
@@ -50,25 +57,36 @@ export class Upstream {
     return { ...this.#connection, token };
   }
 
-  /** Starts a request. The caller writes its body and handles the response. */
-  open(method: string, url: string, headers: IncomingHttpHeaders): ClientRequest {
+  /**
+   * Starts a request. The caller writes its body and handles the response.
+   * @throws StatusError if the session has ended, or ConnectionError if the kubeconfig's credential plugin fails
+   */
+  async open(method: string, url: string, headers: IncomingHttpHeaders): Promise<ClientRequest> {
+    const transport = this.#session.clientOf(bearerOf(headers) ?? '')?.transport;
+    await transport?.refresh();
+
     const { servers } = this.#connection;
     const index = this.#server % servers.length;
     const server = new URL(servers[index] ?? '');
     const { path, asTable } = apiPathOf(url) ?? { path: '/', asTable: false };
     const defaultPort = server.protocol === 'https:' ? 443 : 80;
+    const own = transport?.upgradeOptions(server.href);
+    // A kubeconfig may limit its user by impersonation, which the browser must not change.
+    const isReplaced = (name: string) => own !== undefined && (name === 'authorization' || name.startsWith('impersonate-'));
     const options = {
+      agent: own?.agent ?? this.#agents[index],
       host: urlHost(server),
       port: server.port === '' ? defaultPort : server.port,
       method,
       path,
       headers: {
-        ...endToEndHeaders(headers, (name) => ownHeaders.includes(name)),
+        ...endToEndHeaders(headers, (name) => ownHeaders.includes(name) || isReplaced(name)),
+        ...own?.headers,
         host: server.host,
         ...(asTable && { accept: tableType }),
       },
     };
-    const request = (server.protocol === 'https:' ? tlsRequest : plainRequest)({ ...options, agent: this.#agents[index] });
+    const request = (server.protocol === 'https:' ? tlsRequest : plainRequest)(options);
     // The next request tries another API server, if there are several.
     request.once('error', () => {
       this.#server += 1;

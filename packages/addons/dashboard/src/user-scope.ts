@@ -6,7 +6,8 @@ import { accessReviewsAtOnce } from './limits.ts';
 /**
  * The namespaces of a user who may not list the pods of all.
  * @param client the dashboard's own, because such a user may not list namespaces either
- * @returns those in which the user may list pods; undefined if that is everywhere; none if `client` may not list namespaces
+ * @returns those in which the user may list pods; undefined if that is everywhere; only that of its kubeconfig is
+ * considered if `client` may not list namespaces
  * @throws StatusError
  */
 export async function namespacesOf(user: ApiClient, client: ApiClient): Promise<readonly string[] | undefined> {
@@ -18,7 +19,7 @@ export async function namespacesOf(user: ApiClient, client: ApiClient): Promise<
     .resource(resourceTypes.namespaces)
     .list({ metadataOnly: true })
     .catch((error: unknown) => {
-      if (hasReason(error, 'Forbidden')) return { items: [] };
+      if (hasReason(error, 'Forbidden')) return { items: [{ metadata: { name: client.defaultNamespace } }] };
       throw error;
     });
   const own: string[] = [];

@@ -92,13 +92,19 @@ test('the first manifests run on machines', async () => {
   assert.equal(await cluster.inRootShell(curl), firstApplication('<h1>'));
 });
 
-test('the dashboard runs on a control plane, and requires the sign-in', async () => {
-  await vm1.output(`(${docsBlock('packages/docs/try/dashboard.md', 'flotilla dashboard')}) </dev/null >dashboard.log 2>&1 &`);
+test('the dashboard runs on a workstation, and requires its link', async () => {
+  const command = docsBlock('packages/docs/try/dashboard.md', 'flotilla dashboard').replace(/ *#.*/s, '');
   const nodes = 'curl -sS http://127.0.0.1:8480/k8s/api/v1/nodes';
-  await prints(() => vm1.output(nodes), /Unauthorized|Forbidden/);
-  const code = /8480\/login\/(\S+)/.exec(await vm1.output('cat dashboard.log'))?.[1];
-  const { token } = JSON.parse(await vm1.output(`curl -sS --json '{"code": "${code}"}' http://127.0.0.1:8480/sign-in`));
-  assert.match(await vm1.output(`${nodes} --oauth2-bearer ${token}`), /"vm3"/);
+  const script = [
+    `${command.replace('flotilla', './scripts/flotilla')} </dev/null >dashboard.log 2>&1 &`,
+    'trap "kill $!" EXIT',
+    'for _ in $(seq 60); do grep -q /login/ dashboard.log && break; sleep 1; done',
+    nodes,
+    `code=$(sed -n 's,.*8480/login/,,p' dashboard.log)`,
+    `token=$(curl -sS --json "{\\"code\\": \\"$code\\"}" http://127.0.0.1:8480/sign-in | cut -d '"' -f 4)`,
+    `${nodes} --oauth2-bearer "$token"`,
+  ];
+  assert.match(await cluster.onWorkstation(script.join('\n')), /(Unauthorized|Forbidden).*"vm3"/s);
 });
 
 test("a user's kubeconfig works on a workstation, which cannot resolve the endpoint", async () => {

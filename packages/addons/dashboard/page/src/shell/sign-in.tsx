@@ -5,7 +5,8 @@ import { isRefused, lastEnding, signIn, token } from '../api/session.ts';
 import { pastedToken } from './pasted-token.ts';
 import { currentUrl, navigate } from './routing.tsx';
 
-const usedLinkText = 'This link has been used or has expired. “flotilla sign-in” prints a new one.';
+const usedLinkText =
+  'This link has been used or has expired. For a new one, run “flotilla sign-in”, or restart “flotilla dashboard”.';
 const refusedTokenText =
   'The cluster does not accept this token. It may be incomplete, expired, revoked or from another cluster.';
 
@@ -60,8 +61,9 @@ export function SignIn() {
       )}
       {lastEnding() === 'unconfirmed' && (
         <p class="problem" role="alert">
-          This browser has forgotten its token, but the server did not confirm that the session has ended. To end all of the
-          administrator’s sessions, run “flotilla delete secrets -n flotilla-dashboard -l flotilla.local/sign-in”.
+          This browser has forgotten its token, but the server did not confirm that the session has ended. If “flotilla dashboard”
+          printed your link, stop that command. To end all of the administrator’s sessions, run “flotilla delete secrets -n
+          flotilla-dashboard -l flotilla.local/sign-in”.
         </p>
       )}
       <form onSubmit={submit}>
@@ -78,8 +80,8 @@ export function SignIn() {
         <button type="submit">Sign in</button>
       </form>
       <p class="quiet">
-        “flotilla sign-in” prints a link that needs no token; “kubectl create token NAME” creates one with the permissions of a
-        ServiceAccount.
+        “flotilla sign-in” and “flotilla dashboard” print a link that needs no token; “kubectl create token NAME” creates one with
+        the permissions of a ServiceAccount.
       </p>
     </main>
   );
