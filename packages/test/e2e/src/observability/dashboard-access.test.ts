@@ -1,11 +1,13 @@
 // @test tier=all cluster=small process=dashboard
 
 import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { eventually, fileRequires, releaseRun, requires } from '@flotilla/testing';
 import type { Page } from 'playwright-core';
 import { assertAccessible } from '../harness/accessibility.ts';
-import { dashboardRequirements, Visitor } from '../harness/dashboard.ts';
+import { dashboardRequirements, useDashboardCluster, Visitor } from '../harness/dashboard.ts';
 
 const { after, before, test } = fileRequires(...dashboardRequirements);
 
@@ -42,6 +44,11 @@ async function tokenOf(account: string, role: string, binding = 'rolebinding'): 
   await kubectl('create', binding, account, `--clusterrole=${role}`, `--serviceaccount=access:${account}`);
   return (await kubectl('create', 'token', account)).trim();
 }
+
+test("the cluster's own dashboard writes no link to its log", async () => {
+  const { cluster } = await useDashboardCluster();
+  assert.doesNotMatch(await readFile(join(cluster.stateDir, 'logs/dashboard.log'), 'utf8'), /\/login\//);
+});
 
 test('a used link leaves the session of a browser that is signed in', requires(releaseRun), async () => {
   const link = await user.newLink();
