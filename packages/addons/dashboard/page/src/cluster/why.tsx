@@ -2,6 +2,7 @@ import type { PodStatus } from '@flotilla/api';
 import type { Finding, NodePlacement, ObjectRef, Report } from '@flotilla/why';
 import { useState } from 'preact/hooks';
 import type { KubeObject } from '../api/api.ts';
+import { clusterNowMs } from '../api/cluster-clock.ts';
 import { forbiddenText } from '../api/forbidden-text.ts';
 import { countText, isPods, type Resource, resourceOfKind } from '../api/resources.ts';
 import { usePoll } from '../api/use-poll.ts';
@@ -54,7 +55,7 @@ export function Why({ resource, object }: { readonly resource: Resource; readonl
 /** `why` reports only a crash loop that it is sure of. Until then, its summary would call the pod running. */
 function withRecentCrash(report: Report, pod: KubeObject): Report {
   const { initContainerStatuses = [], containerStatuses = [] }: PodStatus = pod['status'] ?? {};
-  const crashed = [...initContainerStatuses, ...containerStatuses].find((one) => runningText(one, Date.now()) !== 'Running');
+  const crashed = [...initContainerStatuses, ...containerStatuses].find((one) => runningText(one, clusterNowMs()) !== 'Running');
   if (crashed === undefined || report.findings.length > 0) return report;
 
   const exit = `Container ${crashed.name} exited with code ${crashed.lastState?.terminated?.exitCode} and was restarted.`;

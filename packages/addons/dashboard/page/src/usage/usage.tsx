@@ -1,7 +1,8 @@
 import { parseQuantity } from '@flotilla/api';
-import { useEffect, useState } from 'preact/hooks';
+import { useMemo } from 'preact/hooks';
 import { api, type KubeObject } from '../api/api.ts';
-import { isDenied } from '../api/use-poll.ts';
+import { clusterNowMs } from '../api/cluster-clock.ts';
+import { isDenied, useLoad } from '../api/use-poll.ts';
 import { Chart, SpanChoice, type UsagePoint } from './usage-chart.tsx';
 import { noMetricsText } from './usage-values.ts';
 
@@ -19,31 +20,27 @@ interface Measured {
 
 type Usage = ReadonlyMap<string, readonly UsagePoint[]>;
 
+const noUsage: Usage = new Map();
+
 /** Polls the metrics API for history and current usage, by node or container name. */
 function useUsage(
   path: string,
   read: (answer: KubeObject) => readonly Measured[],
 ): { readonly usage: Usage; readonly isDown: boolean } {
-  const [isDown, setDown] = useState(false);
-  const [usage, setUsage] = useState<Usage>(new Map());
-  // `read` is not a dependency, because its behavior never changes.
-  useEffect(() => {
-    let lastMs = 0;
-    const load = async () => {
-      const atMs = Date.now();
-      const asksPast = atMs - lastMs > forgottenMs;
-      const measured = read(await api(asksPast ? `${path}?history=true` : path));
-      lastMs = atMs;
-      setDown(false);
-      setUsage((before) => new Map(measured.map((one) => [one.name, pointsOf(one, before.get(one.name) ?? [], atMs)])));
-    };
-    // No charts are shown for what is not measured, or to a user who may not read it.
-    const poll = () => void load().catch((error: unknown) => (isDenied(error) ? setUsage(new Map()) : setDown(true)));
-    poll();
-    const timer = setInterval(() => document.visibilityState === 'visible' && poll(), everyMs);
-    return () => clearInterval(timer);
-  }, [path]);
-  return { usage, isDown };
+  const known = useMemo(() => ({ atMs: 0, usage: noUsage }), [path]);
+  const load = async (signal: AbortSignal) => {
+    try {
+      const asksPast = clusterNowMs() - known.atMs > forgottenMs;
+      const measured = read(await api(asksPast ? `${path}?history=true` : path, { signal }));
+      known.atMs = clusterNowMs();
+      known.usage = new Map(measured.map((one) => [one.name, pointsOf(one, known.usage.get(one.name) ?? [], known.atMs)]));
+      return { usage: known.usage, isDown: false };
+    } catch (error) {
+      // No charts are shown for what is not measured, or to a user who may not read it.
+      return { usage: noUsage, isDown: !isDenied(error) };
+    }
+  };
+  return useLoad(path, load, everyMs).value ?? { usage: noUsage, isDown: false };
 }
 
 function pointsOf({ usage, history }: Measured, before: readonly UsagePoint[], atMs: number): readonly UsagePoint[] {
