@@ -102,6 +102,11 @@ test('a pod is not labelled Running between its crashes, and its status is visib
     return found;
   });
   await page.clock.setFixedTime(startedAt);
+  // The dashboard would correct that time by the Date header of the API's responses.
+  await page.addInitScript(`{
+    const { get } = Headers.prototype;
+    Headers.prototype.get = function (name) { return name === 'date' ? null : get.call(this, name); };
+  }`);
 
   const podPage = `/object/core/v1/pods/default/${name}`;
   const places = [
