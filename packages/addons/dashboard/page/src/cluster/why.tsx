@@ -2,9 +2,11 @@ import type { PodStatus } from '@flotilla/api';
 import type { Finding, NodePlacement, ObjectRef, Report } from '@flotilla/why';
 import { useState } from 'preact/hooks';
 import type { KubeObject } from '../api/api.ts';
+import { clusterNowMs } from '../api/cluster-clock.ts';
 import { forbiddenText } from '../api/forbidden-text.ts';
 import { countText, isPods, type Resource, resourceOfKind } from '../api/resources.ts';
 import { usePoll } from '../api/use-poll.ts';
+import { Command } from '../shell/command.tsx';
 import { Link, objectPath } from '../shell/routing.tsx';
 import { runningText } from '../tables/crash-status.ts';
 import { TableHead } from '../tables/table-head.tsx';
@@ -53,7 +55,7 @@ export function Why({ resource, object }: { readonly resource: Resource; readonl
 /** `why` reports only a crash loop that it is sure of. Until then, its summary would call the pod running. */
 function withRecentCrash(report: Report, pod: KubeObject): Report {
   const { initContainerStatuses = [], containerStatuses = [] }: PodStatus = pod['status'] ?? {};
-  const crashed = [...initContainerStatuses, ...containerStatuses].find((one) => runningText(one, Date.now()) !== 'Running');
+  const crashed = [...initContainerStatuses, ...containerStatuses].find((one) => runningText(one, clusterNowMs()) !== 'Running');
   if (crashed === undefined || report.findings.length > 0) return report;
 
   const exit = `Container ${crashed.name} exited with code ${crashed.lastState?.terminated?.exitCode} and was restarted.`;
@@ -76,15 +78,20 @@ function ReportView({ report, error }: { readonly report: Report | undefined; re
       {!showsAll && findings.length > shownAtFirst && (
         <button type="button" onClick={() => setShowsAll(true)}>{`Show all ${findings.length}`}</button>
       )}
-      {skipped.length > 0 && (
-        <details class="quiet">
-          <summary>{`${countText(skipped.length, 'resource type')} not checked`}</summary>
-          {skipped.map((reason) => (
-            <p key={reason}>{forbiddenText(reason)}</p>
-          ))}
-        </details>
-      )}
+      <NotChecked skipped={skipped} />
     </>
+  );
+}
+
+export function NotChecked({ skipped }: Pick<Report, 'skipped'>) {
+  if (skipped.length === 0) return null;
+  return (
+    <details class="quiet">
+      <summary>{`${countText(skipped.length, 'resource type')} not checked`}</summary>
+      {skipped.map((reason) => (
+        <p key={reason}>{forbiddenText(reason)}</p>
+      ))}
+    </details>
   );
 }
 
@@ -107,7 +114,7 @@ export function FindingCard({ finding: { reason, cause, chain, affected, evidenc
       <p>
         <b>Fix:</b> {fix.text}
       </p>
-      {fix.command !== undefined && <code class="command">{fix.command}</code>}
+      {fix.command !== undefined && <Command text={fix.command} />}
     </article>
   );
 }
