@@ -16,6 +16,7 @@ import type { PodPages } from './pod-pages/pod-pages.ts';
 import { raftMembers } from './raft.ts';
 import { redeemSignInCode } from './sign-in.ts';
 import { namespacesOf } from './user-scope.ts';
+import { whileOpen } from './while-open.ts';
 
 export interface RouteDeps {
   /** The dashboard's own client, which redeems sign-in links, dates revisions and lists namespaces. */
@@ -94,11 +95,12 @@ function userRoutes(
   app.get<{ Querystring: { namespace?: string } }>(
     '/findings',
     { schema: { querystring: { type: 'object', properties: { namespace: namespaceSchema } } } },
-    (request) => diagnoseCluster(user(request), { openPorts, namespace: request.query.namespace }),
+    (request, reply) => diagnoseCluster(whileOpen(user(request), reply), { openPorts, namespace: request.query.namespace }),
   );
   app.get<{ Params: FindingsPath; Querystring: { placement?: string } }>(
     '/findings/:group(^[a-z0-9][a-z0-9.-]*$)/:version(^[a-z0-9]+$)/:plural(^[a-z0-9-]+$)/:namespace(^[a-z0-9-]+$)/:name(^.+$)',
-    (request) => findings(request.params, user(request), openPorts, request.query.placement !== undefined),
+    (request, reply) =>
+      findings(request.params, whileOpen(user(request), reply), openPorts, request.query.placement !== undefined),
   );
 
   if (supervisorSocket !== undefined) {

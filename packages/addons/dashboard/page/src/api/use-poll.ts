@@ -1,8 +1,12 @@
+import { signal } from '@preact/signals';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { fetchFromServer } from './api.ts';
 import { type Polled, Poller, type PollTask } from './poller.ts';
 
 export { isDenied } from './api.ts';
+
+/** The states of the running loads, by key. */
+const running = signal<ReadonlyMap<string, { readonly value: Polled<unknown> }>>(new Map());
 
 export interface PollState<T> extends Polled<T> {
   readonly refresh: () => void;
@@ -32,7 +36,9 @@ export function useLoad<T>(
     if (key === undefined) return undefined;
     const stop = poller.start();
     started.current = poller;
+    running.value = new Map(running.peek()).set(key, poller.state);
     return () => {
+      running.value = new Map([...running.peek()].filter(([, state]) => state !== poller.state));
       started.current = undefined;
       stop();
     };
@@ -44,4 +50,9 @@ export function useLoad<T>(
 /** `useLoad` for one path of the dashboard's server. */
 export function usePoll<T>(path: string | undefined, everyMs: number, revision?: unknown): PollState<T> {
   return useLoad(path, (signal) => fetchFromServer<T>(path ?? '', { signal }), everyMs, revision);
+}
+
+/** The last response for a path that another view is polling. It sends no request. */
+export function polledElsewhere<T>(path: string): T | undefined {
+  return running.value.get(path)?.value.value as T | undefined; // The cast is unchecked: the caller declares the response type.
 }

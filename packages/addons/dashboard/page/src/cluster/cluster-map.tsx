@@ -2,17 +2,16 @@ import type { Report } from '@flotilla/why';
 import type { ComponentChildren } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { countText, type Resource } from '../api/resources.ts';
-import { usePoll } from '../api/use-poll.ts';
+import { polledElsewhere, usePoll } from '../api/use-poll.ts';
 import { useLiveTable } from '../tables/use-live-table.ts';
 import { type Lab, UndoButton, undoText, useLab } from './lab.tsx';
 import { type Capacity, HostCard, NodeCard, Pods } from './map-cards.tsx';
-import { isBeingSetUp, type LabProcess, type MapNode, placePods, podStates, processesByHost } from './map-model.ts';
+import { type LabProcess, type MapNode, placePods, podStates, processesByHost } from './map-model.ts';
 import type { Member } from './raft-changes.ts';
 
 /** Above this many nodes, the map draws each node as a small tile, and only the selected node as a detailed card. */
 const cardsMax = 12;
 const capacityEveryMs = 5_000;
-const findingsEveryMs = 10_000;
 const membersEveryMs = 1_500;
 
 /** A live map of the load balancer, control planes and nodes, with fault injection controls where they are available. */
@@ -22,12 +21,11 @@ export function ClusterMap({ kinds }: { readonly kinds: { readonly nodes: Resour
   const capacity = usePoll<Readonly<Record<string, Capacity>>>('/capacity', capacityEveryMs).value ?? {};
   const nodeTable = useLiveTable(kinds.nodes);
   const podTable = useLiveTable(kinds.pods);
-  const placed = useMemo(() => placePods(nodeTable, podTable), [nodeTable.version.value, podTable.version.value]);
-  const needsFindings = placed.nodes.some(({ pods }) => pods.some(isBeingSetUp));
-  const findings = usePoll<Report>(needsFindings ? '/findings' : undefined, findingsEveryMs).value?.findings;
+  // The overview polls this for its Problems. A second diagnosis of the whole cluster would double that load.
+  const findings = polledElsewhere<Report>('/findings')?.findings;
   const { nodes, unscheduled } = useMemo(
-    () => (findings ? placePods(nodeTable, podTable, findings) : placed),
-    [placed, findings],
+    () => placePods(nodeTable, podTable, findings),
+    [nodeTable.version.value, podTable.version.value, findings],
   );
   const [selected, select] = useState<string>();
   const [filter, setFilter] = useState('');

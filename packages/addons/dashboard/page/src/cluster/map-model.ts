@@ -68,7 +68,7 @@ function cellReader({ columns }: Rows, column: string): (row: Row) => string {
 }
 
 /** A pod has such a status while its volumes and network are set up, even if that cannot succeed. */
-export function isBeingSetUp({ status }: MapPod): boolean {
+function isBeingSetUp({ status }: MapPod): boolean {
   return /^(ContainerCreating|Init:0\/\d+)$/.test(status);
 }
 
