@@ -11,8 +11,10 @@ export interface Period {
   readonly revision: number;
   /** Undefined for the whole cluster. */
   readonly namespace: string | undefined;
-  /** One kind, as `GROUP/PLURAL`. By default, all. */
-  readonly resource?: string | undefined;
+  /** Kinds as `GROUP/PLURAL`, or `GROUP/*` for all of a group. By default, all. */
+  readonly resources?: readonly string[] | undefined;
+  /** Only the objects of this name. */
+  readonly name?: string | undefined;
 }
 
 /** The changes of one kind, or why they are unknown. */
@@ -35,11 +37,14 @@ export async function changesIn(client: ApiClient, period: Period, signal: Abort
   const { resources, failed } = await discoverAggregated(client, signal);
   const compared = resources
     .filter(({ group, plural, verbs }) => verbs.includes('watch') && !ignored.includes(`${group}/${plural}`))
-    .filter(({ group, plural }) => period.resource === undefined || period.resource === `${group}/${plural}`)
+    .filter(({ group, plural }) => period.resources?.some((one) => [`${group}/${plural}`, `${group}/*`].includes(one)) ?? true)
     .filter(({ namespaced }) => namespaced || period.namespace === undefined);
 
+  const isAsked = (group: string) => period.resources?.some((one) => one.startsWith(`${group}/`)) ?? true;
+  const unavailable = [...failed.keys()].filter((groupVersion) => isAsked(groupVersion.replace(/\/?[^/]*$/, '')));
+
   const kinds = await changesOfKinds(client, compared, period, signal);
-  return { kinds: kinds.filter(({ changes, gap }) => changes.length > 0 || gap !== undefined), unavailable: [...failed.keys()] };
+  return { kinds: kinds.filter(({ changes, gap }) => changes.length > 0 || gap !== undefined), unavailable };
 }
 
 /** Watches each kind for its writes, and then lists the earlier state of those that had any. */
@@ -66,10 +71,14 @@ function gapOf(error: unknown): KindChanges {
   return { changes: [], gap: hasReason(error, 'Forbidden') ? 'forbidden' : { message: errorMessage(error) } };
 }
 
+function selectionOf({ namespace, name }: Period) {
+  return { namespace, ...(name !== undefined && { fieldSelector: `metadata.name=${name.replace(/[\\,=]/g, '\\$&')}` }) };
+}
+
 /** @returns undefined if the API server does not replay them */
-async function writesOf(objects: Objects, { revision, namespace }: Period, signal: AbortSignal): Promise<ChangeLog | undefined> {
+async function writesOf(objects: Objects, period: Period, signal: AbortSignal): Promise<ChangeLog | undefined> {
   const log = new ChangeLog();
-  const start = { namespace, signal, resourceVersion: String(revision) };
+  const start = { ...selectionOf(period), signal, resourceVersion: String(period.revision) };
   try {
     for await (const event of objects.watch({ ...start, allowWatchBookmarks: true, timeoutSeconds: watchSeconds })) {
       if (event.type === 'BOOKMARK') return log;
@@ -85,13 +94,14 @@ async function writesOf(objects: Objects, { revision, namespace }: Period, signa
 async function compare(
   objects: Objects,
   writes: ChangeLog | undefined,
-  { revision, namespace }: Period,
+  period: Period,
   signal: AbortSignal,
 ): Promise<KindChanges> {
   if (writes?.isEmpty) return { changes: [] };
-  const { items } = await objects.list({ namespace, signal, resourceVersion: String(revision), resourceVersionMatch: 'Exact' });
+  const selection = { ...selectionOf(period), signal };
+  const { items } = await objects.list({ ...selection, resourceVersion: String(period.revision), resourceVersionMatch: 'Exact' });
   if (writes !== undefined) return { changes: writes.changesSince(items) };
 
-  const atEnd = await objects.list({ namespace, signal });
+  const atEnd = await objects.list(selection);
   return { changes: ChangeLog.between(items, atEnd.items).changesSince(items), gap: 'ends' };
 }

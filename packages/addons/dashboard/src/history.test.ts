@@ -5,7 +5,7 @@ import { type KubernetesObject, statusErrors } from '@flotilla/api';
 import type { ApiClient, ServedResource } from '@flotilla/client';
 import { estimateTimes } from './change-times.ts';
 import { changesOfKinds } from './changes.ts';
-import { listPace, watchPace } from './limits.ts';
+import { listPace, timeLookupsMax, watchPace } from './limits.ts';
 import { ChangeLog, type ObjectChange } from './object-changes.ts';
 import { revisionBefore } from './revisions.ts';
 
@@ -95,6 +95,43 @@ test('a burst of deletions is dated with few lookups, and never before an earlie
     [65_000, 65_000, 120_000, 120_000],
   );
   assert.ok(lookups < 40, `${lookups} lookups`);
+});
+
+const deletionsOf = (length: number) => Array.from({ length }, (_, i): ObjectChange => ({ kind: 'gone', revision: 1 + i }));
+
+test('of very many deletions, only the newest are dated', async () => {
+  const deletions = deletionsOf(1_000);
+  let lookups = 0;
+  const times = await estimateTimes(deletions, 0, async (revision) => {
+    lookups++;
+    return revision * 60_000;
+  });
+  assert.deepEqual([lookups, times.get(deletions[0]!), times.get(deletions[999]!)], [timeLookupsMax, undefined, 60_000_000]);
+});
+
+test('a failed lookup leaves only its own change without a time', async () => {
+  const deletions = deletionsOf(3);
+  const times = await estimateTimes(deletions, 0, async (revision) => {
+    if (revision === 2) throw statusErrors.serviceUnavailable('busy');
+    return revision * 60_000;
+  });
+  assert.deepEqual(
+    deletions.map((one) => times.get(one)),
+    [60_000, undefined, 180_000],
+  );
+});
+
+test('without the writes, an object with a status has the time of its change, and no revision', () => {
+  const metadata = { resourceVersion: '9', creationTimestamp: new Date(7_000).toISOString() };
+  const atEnd = [{ metadata: { ...metadata, uid: 'web' }, status: {} }, { metadata: { ...metadata, uid: 'prices' } }];
+  const changes = ChangeLog.between([], atEnd as unknown as KubernetesObject[]).changesSince([]);
+  assert.deepEqual(
+    changes.map(({ revision, atMs }) => [revision, atMs]),
+    [
+      [undefined, 7_000],
+      [9, 7_000],
+    ],
+  );
 });
 
 test('a deletion is not dated before its object was created', async () => {

@@ -6,6 +6,8 @@ export const accessReviewsAtOnce = 20;
 export const watchPace = { atOnce: { min: 4, first: 8, max: 32 }, slowMs: 2_000 } as const;
 /** How it lists them. Each list is held whole. */
 export const listPace = { atOnce: { min: 1, first: 4, max: 4 }, slowMs: 2_000 } as const;
+/** How many revisions a request for changes may date. Each costs a list of all Leases. */
+export const timeLookupsMax = 64;
 /** After this long, a store member is shown as unreachable. */
 export const memberTimeoutMs = 800;
 /** The limit for JSON request bodies. The largest is a sign-in code or token of a few kilobytes. */

@@ -7,7 +7,7 @@ export interface ObjectChange {
   readonly before?: KubernetesObject;
   /** For an object that was changed back, its last content that differed. */
   readonly after?: KubernetesObject;
-  /** The store revision of the last change. Unknown for a deletion whose write was not replayed. */
+  /** The store revision of the last change. It may be unknown if the writes were not replayed. */
   readonly revision?: number;
   /** The time of that change, if the object records it. */
   readonly atMs?: number;
@@ -25,10 +25,12 @@ interface Trace {
 /** Sums up the writes to the objects of one kind. Changes of a status alone are ignored. */
 export class ChangeLog {
   readonly #traces = new Map<string | undefined, Trace>();
+  #hasWrites = true;
 
   /** The log of a period whose single writes are unknown. */
   static between(atStart: readonly KubernetesObject[], atEnd: readonly KubernetesObject[]): ChangeLog {
     const log = new ChangeLog();
+    log.#hasWrites = false;
     for (const last of atStart)
       log.#traces.set(last.metadata.uid, { last, previous: undefined, decisive: undefined, isGone: true });
     for (const object of atEnd) log.record(object, false);
@@ -55,7 +57,7 @@ export class ChangeLog {
     return [...this.#traces].flatMap(([uid, trace]) => {
       const first = firsts.get(uid);
       const change = changeOf(first, trace);
-      return change === undefined ? [] : { ...change, ...whenOf(first, trace) };
+      return change === undefined ? [] : { ...change, ...whenOf(first, trace, this.#hasWrites) };
     });
   }
 }
@@ -70,12 +72,15 @@ function changeOf(first: KubernetesObject | undefined, { last, previous, isGone 
 function whenOf(
   first: KubernetesObject | undefined,
   { previous, decisive, isGone }: Trace,
+  hasWrites: boolean,
 ): Pick<ObjectChange, 'revision' | 'atMs'> {
   if (decisive === undefined) return {};
-  const revision = Number(decisive.metadata.resourceVersion);
+  // At the end of the period, an object with a status may have the revision of a later write of that.
+  const isOwnRevision = hasWrites || !('status' in decisive);
+  const known = isOwnRevision ? { revision: Number(decisive.metadata.resourceVersion) } : {};
   // Not every write leaves its time, and the time that the object then holds is that of an earlier one.
   const atMs = lastWriteMs(decisive);
-  return !isGone && atMs > lastWriteMs(previous ?? first) ? { revision, atMs } : { revision };
+  return !isGone && atMs > lastWriteMs(previous ?? first) ? { ...known, atMs } : known;
 }
 
 /** The latest time that an object's metadata records for a write other than of its status, or 0. */

@@ -7,6 +7,7 @@ import { currentUrl, Link, objectPath, setQuery, visits } from '../shell/routing
 import { diffLines } from '../yaml/diff.ts';
 import { Difference } from '../yaml/difference.tsx';
 import { comparableText } from '../yaml/object-text.ts';
+import { newestFirst } from './change-order.ts';
 import { type Change, earlierContentPath, type FoundChanges, minutesMax, useChanges } from './changes.ts';
 import { isSecrets, withHiddenValues } from './hidden-values.ts';
 import type { Moment } from './history.ts';
@@ -48,16 +49,16 @@ export function ChangesView() {
 }
 
 function Changes({ found: { since, untilMs, kinds, unavailable } }: { readonly found: FoundChanges }) {
-  const newestFirst = kinds
-    .flatMap(({ resource, changes }) =>
+  const lines = newestFirst(
+    kinds.flatMap(({ resource, changes }) =>
       changes.flatMap((change) => {
         const object = change.after ?? change.before;
         return object === undefined ? [] : [{ resource, change, object }];
       }),
-    )
-    .sort((a, b) => (b.change.revision ?? 0) - (a.change.revision ?? 0));
+    ),
+  );
   const linesOf = (isOwned: boolean) =>
-    newestFirst
+    lines
       .filter(({ object }) => (object.metadata.ownerReferences !== undefined) === isOwned)
       .map((line) => <ChangeLine key={line.object.metadata.uid} {...line} since={since} />);
   const owned = linesOf(true);
@@ -65,7 +66,7 @@ function Changes({ found: { since, untilMs, kinds, unavailable } }: { readonly f
   const titlesWith = (wanted: string) => kinds.filter(({ gap }) => gap === wanted).map(({ resource }) => titleOf(resource));
   const [forbidden, ends] = [titlesWith('forbidden'), titlesWith('ends')];
   const errors = kinds.flatMap(({ resource, gap }) => (typeof gap === 'object' ? { resource, message: gap.message } : []));
-  const failures = unavailable.map((group) => `The API ${group} is unavailable, and was not compared.`);
+  const failures = unavailable.map((group) => `The API ${group} was not compared, retrying: it is unavailable.`);
   if (errors.length > 0)
     failures.push(
       `${errors.map(({ resource }) => titleOf(resource)).join(', ')} were not compared, retrying: ${errors[0]?.message}`,
@@ -90,7 +91,7 @@ function Changes({ found: { since, untilMs, kinds, unavailable } }: { readonly f
           {forbidden.join(', ')}
         </details>
       )}
-      {newestFirst.length === 0 && <p>{isComplete ? 'No changes.' : 'No changes in what was compared.'}</p>}
+      {lines.length === 0 && <p>{isComplete ? 'No changes.' : 'No changes in what was compared.'}</p>}
       {linesOf(false)}
       {owned.length > 0 && <h2>Objects that belong to others, such as a workload’s pods</h2>}
       {owned}

@@ -1,3 +1,4 @@
+import { useMemo } from 'preact/hooks';
 import { api, fetchFromServer, type KubeObject } from '../api/api.ts';
 import { clusterNowMs } from '../api/cluster-clock.ts';
 import type { Resource } from '../api/resources.ts';
@@ -7,7 +8,7 @@ import type { Moment } from './history.ts';
 
 /** How far back a comparison can go. A cluster created by `flotilla up` retains old revisions for this long. */
 export const minutesMax = 60;
-/** A result in which some kinds failed is requested again after this time. */
+/** The kinds that could not be compared are requested again after this time. */
 const incompleteEveryMs = 15_000;
 
 export interface Change {
@@ -37,6 +38,8 @@ interface ChangesQuery {
   readonly namespace?: string | undefined;
   /** By default, all kinds. */
   readonly resource?: Pick<Resource, 'group' | 'plural'>;
+  /** Only the objects of this name. */
+  readonly name?: string;
   /** A change of this value starts over. */
   readonly visit?: number;
 }
@@ -46,16 +49,40 @@ interface ChangesQuery {
  * @param revision as in `useLoad`
  */
 export function useChanges(query: ChangesQuery | undefined, revision?: unknown): PollState<FoundChanges> {
-  const { minutes = 0, namespace, resource } = query ?? {};
-  const filter = { ...(namespace && { namespace }), ...(resource && { resource: `${resource.group}/${resource.plural}` }) };
-  const load = async (signal: AbortSignal) => {
-    await api('/version', { signal }); // Its response sets the cluster's clock.
-    const untilMs = clusterNowMs();
-    const asked = new URLSearchParams({ at: String(untilMs - minutes * 60_000), ...filter });
-    return { ...(await fetchFromServer<FoundChanges>(`/history/changes?${asked}`, { signal })), untilMs };
+  const { minutes = 0, namespace, resource, name } = query ?? {};
+  const filter = { ...(namespace && { namespace }), ...(resource && { resource: nameOf(resource) }), ...(name && { name }) };
+  const key = query && JSON.stringify([minutes, filter, query.visit]);
+  const last = useMemo((): { found?: FoundChanges } => ({}), [key, revision]);
+
+  const request = async (untilMs: number, asked: Readonly<Record<string, string>>, signal: AbortSignal) => {
+    const search = new URLSearchParams({ at: String(untilMs - minutes * 60_000), ...asked });
+    return { ...(await fetchFromServer<FoundChanges>(`/history/changes?${search}`, { signal })), untilMs };
   };
-  const everyMs = ({ kinds }: FoundChanges) => (kinds.some(({ gap }) => typeof gap === 'object') ? incompleteEveryMs : Infinity);
-  return useLoad(query && JSON.stringify([minutes, filter, query.visit]), load, everyMs, revision);
+  const load = async (signal: AbortSignal) => {
+    const { found } = last;
+    if (found === undefined) {
+      await api('/version', { signal }); // Its response sets the cluster's clock.
+      last.found = await request(clusterNowMs(), filter, signal);
+    } else {
+      // A retry keeps the period and what was compared, so that the lines stay in place while they are read.
+      const retried = await request(found.untilMs, { resource: missingIn(found).join(), ...filter }, signal);
+      const kept = found.kinds.filter(({ gap }) => typeof gap !== 'object');
+      const added = retried.kinds.filter((kind) => !kept.some((one) => nameOf(one.resource) === nameOf(kind.resource)));
+      last.found = { ...found, kinds: [...kept, ...added], unavailable: retried.unavailable };
+    }
+    return last.found;
+  };
+  return useLoad(key, load, (found) => (missingIn(found).length > 0 ? incompleteEveryMs : Infinity), revision);
+}
+
+function nameOf({ group, plural }: Pick<Resource, 'group' | 'plural'>): string {
+  return `${group}/${plural}`;
+}
+
+/** The kinds and groups that could not be compared, as the parameter `resource` names them. */
+function missingIn({ kinds, unavailable }: FoundChanges): readonly string[] {
+  const failed = kinds.filter(({ gap }) => typeof gap === 'object').map(({ resource }) => nameOf(resource));
+  return [...failed, ...unavailable.map((groupVersion) => groupVersion.replace(/\/?[^/]*$/, '/*'))];
 }
 
 /** The deleted objects among the changes, the last deletion first. */
@@ -68,7 +95,7 @@ export function deletionsIn(found: FoundChanges | undefined): readonly Change[] 
 export function earlierContentPath(resource: Resource, change: Change, since: Moment): string | undefined {
   const { kind, before, revision, atMs } = change;
   if (before === undefined) return undefined;
-  const isOfStart = kind === 'changed' || revision === undefined || atMs === undefined;
-  const moment = isOfStart ? since : { revision: revision - 1, atMs };
+  const isOfStart = kind === 'changed' || revision === undefined;
+  const moment = isOfStart ? since : { revision: revision - 1, atMs: atMs ?? since.atMs };
   return `${objectPath(resource, before.metadata.namespace, before.metadata.name)}?at=${moment.atMs}&revision=${moment.revision}`;
 }

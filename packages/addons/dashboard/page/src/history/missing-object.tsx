@@ -10,8 +10,8 @@ interface MissingObjectProps {
 
 /** Says that an object does not exist, and links to its last content if the cluster still has that. */
 export function MissingObject({ resource, namespace, name }: MissingObjectProps) {
-  const { value: found } = useChanges({ minutes: minutesMax, namespace, resource });
-  const deletion = deletionsIn(found).find(({ before }) => before?.metadata.name === name);
+  const { value: found } = useChanges({ minutes: minutesMax, namespace, resource, name });
+  const deletion = deletionsIn(found)[0];
   const path = found && deletion && earlierContentPath(resource, deletion, found.since);
   return (
     <p>
