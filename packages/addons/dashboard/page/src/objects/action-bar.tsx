@@ -70,7 +70,7 @@ export function ActionBar({ resource, object, reload }: ActionBarProps) {
   const isClosed = object['spec']?.unschedulable === true;
   return (
     <>
-      <div class="actions">
+      <div class="actions" data-running={running > 0 || undefined}>
         {scalable.includes(plural) && (
           <button type="button" disabled={running > 0} onClick={askReplicas}>
             Scale
@@ -116,7 +116,7 @@ export function ActionBar({ resource, object, reload }: ActionBarProps) {
             disabled={running > 0}
             onClick={run('Starting', async () => {
               const jobs = resourceOf('batch', 'jobs');
-              const job = await runNow(object);
+              const job = await runNow(resource, object);
               if (jobs !== undefined) navigate(objectPath(jobs, object.metadata.namespace, job));
             })}
           >

@@ -86,11 +86,12 @@ export async function drain(
   if (pods === undefined) return;
 
   const leaving = await podsToEvict(node);
+  let evicted = 0;
   for (const [index, { metadata }] of leaving.entries()) {
     const { name, namespace, uid } = metadata;
     for (;;) {
       if (signal.aborted)
-        return tell(`Stopped after evicting ${index} of ${countText(leaving.length, 'pod')}; the node stays cordoned`);
+        return tell(`Stopped after evicting ${evicted} of ${countText(leaving.length, 'pod')}; the node stays cordoned`);
       tell(`${index + 1} of ${leaving.length}: ${namespace}/${name}`);
       try {
         const body = {
@@ -100,6 +101,7 @@ export async function drain(
           deleteOptions: { preconditions: { uid } },
         };
         await api(`${apiPath(pods, namespace, name)}/eviction`, { method: 'POST', body });
+        evicted++;
         break;
       } catch (error) {
         const code = (error as { code?: number }).code;
@@ -111,15 +113,20 @@ export async function drain(
     }
   }
 
-  tell(`Evicted ${countText(leaving.length, 'pod')}`);
+  const skipped = leaving.length - evicted;
+  tell(`Evicted ${countText(evicted, 'pod')}${skipped > 0 ? `; ${skipped} had already left the node` : ''}`);
 }
 
 /**
  * Creates a Job from a CronJob's template, as `kubectl create job --from` does.
  * @returns the Job's name
  */
-export async function runNow(cronJob: KubeObject): Promise<string> {
+export async function runNow(resource: Resource, cronJob: KubeObject): Promise<string> {
   const { name, namespace, uid } = cronJob.metadata;
+  // A creation can have no precondition on another object.
+  if ((await api(pathOf(resource, cronJob))).metadata.uid !== uid)
+    throw new Error(`No Job was started, because another CronJob has taken the name ${name}. Check it, and try again.`);
+
   // Copy only the template's labels and annotations. If its name were copied too, a second Job would collide with the first.
   const { metadata: { labels, annotations } = {} as ObjectMeta, spec } = cronJob['spec'].jobTemplate;
   const job = await api(`/apis/batch/v1/namespaces/${namespace}/jobs`, {

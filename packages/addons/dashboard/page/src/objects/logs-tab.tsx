@@ -9,6 +9,8 @@ import { podsMax, useLines, usePods } from './use-log-lines.ts';
 
 /** The debounce delay of the search box. */
 const typedMs = 300;
+/** A search reads the pods that failed again after this time. */
+const failedEveryMs = 15_000;
 const timeFormat = new Intl.DateTimeFormat(undefined, { timeStyle: 'medium', hourCycle: 'h23' });
 
 interface LogsProps {
@@ -20,6 +22,8 @@ interface LogsProps {
 interface Reading {
   readonly lines: readonly LogLine[];
   readonly isCut?: boolean;
+  /** Names the pods that could not be read. */
+  readonly failure: string | undefined;
 }
 
 /** Follows, searches and downloads the logs of a pod or of all pods of a workload. */
@@ -36,35 +40,39 @@ function Logs({ pods, resource, object }: LogsProps & { readonly pods: Resource 
   const { chosen, listError } = usePods(pods, resource, object);
   const { lines, errors } = useLines(pods, chosen, previous);
 
-  const read = async (isWhole: boolean, query: LogQuery): Promise<Reading> => {
+  const read = async (isWhole: boolean, query: LogQuery, done?: Map<string, readonly LogLine[]>): Promise<Reading> => {
     const [gone, whole] = await Promise.all([
       asksGone ? goneLogs(resource, object, query) : [],
-      isWhole ? wholeLogs(chosen, previous, query) : [],
+      isWhole ? wholeLogs(chosen, previous, query, done) : undefined,
     ]);
-    return { lines: mergeLines(gone, whole), isCut: gone.length >= goneLinesMax };
+    return { lines: mergeLines(gone, whole?.lines ?? []), isCut: gone.length >= goneLinesMax, failure: whole?.failure };
   };
 
   // Only the end of a log is followed, so a search reads all of it again.
   const needsReading = asksGone || search !== '';
   const asked = JSON.stringify([search, previous, asksGone, search !== '' && chosen.map(({ uid }) => uid)]);
-  const { value: reading, error } = useLoad(needsReading ? asked : undefined, async (signal) => {
+  const done = useMemo(() => new Map<string, readonly LogLine[]>(), [asked]);
+  const load = async (signal: AbortSignal) => {
     if (search !== '') await new Promise((resolve) => setTimeout(resolve, typedMs));
     signal.throwIfAborted();
-    return read(search !== '', { pods, search, signal });
-  });
+    return read(search !== '', { pods, search, signal }, done);
+  };
+  const everyMs = ({ failure }: Reading) => (failure === undefined ? Infinity : failedEveryMs);
+  const { value: reading, error } = useLoad(needsReading ? asked : undefined, load, everyMs);
   const found = useMemo(() => mergeLines(reading?.lines ?? [], containing(lines, search)), [lines, reading, search]);
   const shown = useMemo(() => found.slice(-linesMax), [found]);
 
   const save = async () => {
     setSaving('');
     try {
-      const all = mergeLines((await read(true, { pods, search })).lines, containing(lines, search));
+      const whole = await read(true, { pods, search });
+      const all = mergeLines(whole.lines, containing(lines, search));
       const { sourceOf, names } = sourcesOf(resource, all);
       download(
         `${object.metadata.name}.log`,
         all.map((line) => `${names.length > 1 ? `${sourceOf(line)} ` : ''}${line.text}\n`),
       );
-      setSaving(undefined);
+      setSaving(whole.failure && `The saved file is incomplete. ${whole.failure}`);
     } catch (error) {
       setSaving(`Not saved: ${(error as Error).message}`);
     }
@@ -73,13 +81,14 @@ function Logs({ pods, resource, object }: LogsProps & { readonly pods: Resource 
   const status = () => {
     if (needsReading && (reading ?? error) === undefined) return 'Reading…';
     if (found.length > shown.length) return `The newest ${shown.length} of ${found.length} lines`;
+    if (reading?.failure !== undefined) return `${countText(found.length, 'line')} in what could be read`;
     if (search !== '')
       return `${countText(found.length, 'line')} in ${error === undefined ? 'the whole log' : 'the end of the log'}`;
     return lines.length < tailLines
       ? countText(found.length, 'line')
       : `The newest ${found.length} lines. Search and Save cover the whole log.`;
   };
-  const problems = [error?.message, listError, saving, ...errors].filter((problem) => problem);
+  const problems = [error?.message, reading?.failure, listError, saving, ...errors].filter((problem) => problem);
 
   return (
     <section class="logs">

@@ -17,28 +17,42 @@ export interface LogQuery {
 /**
  * Reads the whole log of each container of these pods. It takes one at a time, so that a search holds only one in memory.
  * @param previous reads each container's previous run
- * @throws ApiError
+ * @param done the lines of the pods that were read, by UID. A retry passes the same map, and reads only the others.
+ * @returns the lines, and a message if some pods could not be read
  */
-export async function wholeLogs(chosen: readonly ObjectMeta[], previous: boolean, query: LogQuery): Promise<readonly LogLine[]> {
-  const { pods, search, ...call } = query;
-  const logs: (readonly LogLine[])[] = [];
-  for (const { namespace, name: pod } of chosen) {
-    const path = apiPath(pods, namespace, pod);
+export async function wholeLogs(
+  chosen: readonly ObjectMeta[],
+  previous: boolean,
+  query: LogQuery,
+  done = new Map<string, readonly LogLine[]>(),
+): Promise<{ readonly lines: readonly LogLine[]; readonly failure: string | undefined }> {
+  const failed: { readonly name: string; readonly message: string }[] = [];
+  for (const pod of chosen.filter(({ uid }) => !done.has(uid))) {
     try {
-      const { initContainerStatuses = [], containerStatuses = [] }: PodStatus = (await api(path, call))['status'] ?? {};
-      for (const { name, state, lastState } of [...initContainerStatuses, ...containerStatuses]) {
-        const hasLog = lastState?.terminated !== undefined || (!previous && state?.waiting === undefined);
-        if (!hasLog) continue;
-        const asked = new URLSearchParams({ container: name, timestamps: 'true', previous: String(previous) });
-        const lines = linesOf(await apiText(`${path}/log?${asked}`, call)).map((line) => parseLogLine(pod, name, line));
-        logs.push(containing(lines, search));
-      }
+      done.set(pod.uid, await wholeLog(pod, previous, query));
     } catch (error) {
+      query.signal?.throwIfAborted();
       // A pod that has just been deleted is among the deleted pods.
-      if (!(error instanceof ApiError && error.code === 404)) throw error;
+      if (!(error instanceof ApiError && error.code === 404)) failed.push({ name: pod.name, message: (error as Error).message });
     }
   }
-  return byTime(logs.flat());
+  const failure = failed[0] && `Cannot read the whole log of ${failed.map(({ name }) => name).join(', ')}: ${failed[0].message}`;
+  return { lines: byTime([...done.values()].flat()), failure };
+}
+
+async function wholeLog({ namespace, name: pod }: ObjectMeta, previous: boolean, query: LogQuery): Promise<readonly LogLine[]> {
+  const { pods, search, ...call } = query;
+  const path = apiPath(pods, namespace, pod);
+  const { initContainerStatuses = [], containerStatuses = [] }: PodStatus = (await api(path, call))['status'] ?? {};
+  const logs: (readonly LogLine[])[] = [];
+  for (const { name, state, lastState } of [...initContainerStatuses, ...containerStatuses]) {
+    const hasLog = lastState?.terminated !== undefined || (!previous && state?.waiting === undefined);
+    if (!hasLog) continue;
+    const asked = new URLSearchParams({ container: name, timestamps: 'true', previous: String(previous) });
+    const lines = linesOf(await apiText(`${path}/log?${asked}`, call)).map((line) => parseLogLine(pod, name, line));
+    logs.push(containing(lines, search));
+  }
+  return logs.flat();
 }
 
 /**
