@@ -71,11 +71,17 @@ test('a page recovers when its first requests fail', async (t) => {
   await user.apply(configMap('prices', 'loaded'));
   const recover = await user.fail(/\/scope$/);
   for (const url of [/\/k8s\/apis$/, /configmaps\/prices$/, /\/events\?/]) await user.fail(url, 1);
+  let hasEvents = false;
+  user.page.on('response', (response) => {
+    hasEvents ||= response.ok() && response.url().includes('/events?');
+  });
   await user.open('/object/core/v1/configmaps/first/prices');
   await user.sees('Cannot load the cluster, retrying: the API server is busy');
   await recover();
   await seesAfterRetry(user, 'Metadata');
-  assert.equal(await user.page.locator('.problem').count(), 0);
+  // The events are requested, and fail, only once the object is shown.
+  await eventually('the events are read again', () => hasEvents);
+  await user.page.locator('.problem').first().waitFor({ state: 'detached' });
 });
 
 test('a slow response is awaited, and the one before it shows its age', async (t) => {
@@ -87,17 +93,21 @@ test('a slow response is awaited, and the one before it shows its age', async (t
   await user.sees('first answer');
 
   const late = Promise.withResolvers<void>();
-  await user.page.route(/\/findings\//, (route) => late.promise.then(() => route.fulfill(report('late answer'))));
-  const requests = requestsOf(user, /\/findings\//);
+  let held = 0;
+  await user.page.route(/\/findings\//, async (route) => {
+    held++;
+    await late.promise;
+    await route.fulfill(report('late answer'));
+  });
   await user.page.clock.fastForward(4_000);
-  await eventually('it asks again', () => requests.count > 0);
+  await eventually('it asks again', () => held > 0);
   await user.page.clock.fastForward(40_000);
   await user.sees(/The data shown is up to [4-9]\ds old/);
 
   // Not even a change of the object starts another request.
   await user.apply({ ...deployment('web:1', { replicas: 0 }), metadata: { name: 'web', labels: { changed: 'yes' } } });
   await user.sees('changed=yes');
-  assert.equal(requests.count, 1);
+  assert.equal(held, 1);
   late.resolve();
   await user.sees('late answer');
   await user.page.locator('.banner').waitFor({ state: 'detached' });
@@ -138,6 +148,117 @@ test('a page whose code fails to load reloads', slow, async (t) => {
   await user.sees('A part of the dashboard failed to load');
   await recover();
   await user.sees('kind: ConfigMap');
+});
+
+test('a page whose code keeps failing reloads once, and then pauses', slow, async (t) => {
+  const user = await visitor(t, 'broken');
+  const { page } = user;
+  await user.apply(configMap('prices'));
+  const requested: string[] = [];
+  page.on('request', (request) => requested.push(request.url()));
+  await user.open('/object/core/v1/configmaps/broken/prices');
+  await user.sees('Metadata');
+  // Only the code that the first view has not loaded fails, so that the page starts again.
+  const loaded = [...requested];
+  await page.route(
+    ({ href }) => href.endsWith('.js') && !loaded.includes(href),
+    (route) => route.fulfill({ status: 503 }),
+  );
+  const reloaded = page.waitForEvent('load');
+  await user.link('YAML').click();
+  await reloaded;
+  await user.sees('A part of the dashboard failed to load');
+
+  const reloads = requestsOf(user, /\/object\//);
+  const heartbeats = requestsOf(user, /\/k8s\/version$/);
+  await eventually('several intervals pass', async () => {
+    await page.clock.fastForward(5_000);
+    return heartbeats.count > 3;
+  });
+  assert.equal(reloads.count, 0);
+});
+
+test('the map takes the pods that are stuck from the diagnosis of Problems, and requests no other', slow, async (t) => {
+  const user = await visitor(t, 'stuck');
+  const affected = [{ apiVersion: 'v1', kind: 'Pod', namespace: 'stuck', name: 'web' }];
+  const finding = { id: 'a', reason: 'Stuck', cause: 'stuck', chain: [], affected, evidence: [], fix: { text: 'wait' } };
+  const answer = Promise.withResolvers<void>();
+  let requests = 0;
+  await user.page.route(/\/findings$/, async (route) => {
+    if (++requests > 1) return;
+    await answer.promise;
+    await route.fulfill({ json: { summary: '1 problem', findings: [finding], skipped: [] } });
+  });
+  await user.dashboard.call('apply', [{ apiVersion: 'v1', kind: 'Node', metadata: { name: 'idle' } }]);
+  t.after(() => send(user, 'DELETE', '/api/v1/nodes/idle'));
+  const spec = { ...deployment('web:1').spec.template.spec, nodeName: 'idle' };
+  await user.apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web' }, spec });
+  const waiting = {
+    name: 'web',
+    image: 'web:1',
+    imageID: '',
+    ready: false,
+    restartCount: 0,
+    state: { waiting: { reason: 'ContainerCreating' } },
+  };
+  const body = { ...(await send(user, 'GET', 'pods/web')), status: { phase: 'Pending', containerStatuses: [waiting] } };
+  await user.dashboard.client.request({ method: 'PUT', path: '/api/v1/namespaces/stuck/pods/web/status', body });
+
+  await user.open('/');
+  await user.page.locator('.pod.pending[title^="Pod stuck/web"]').waitFor();
+  await eventually('it requests the diagnosis', () => requests > 0);
+  answer.resolve(); // Only the first request gets a response, and both views show it.
+  await user.sees('1 problem');
+  await user.page.locator('.pod.failing[title^="Pod stuck/web"]').waitFor();
+});
+
+test('a search and Save cover the pods that can be read, and a retry reads only the other', slow, async (t) => {
+  const user = await visitor(t, 'searched');
+  await user.apply(deployment('web:1', { replicas: 2 }));
+  const running = async () => (await send(user, 'GET', 'pods?fieldSelector=status.phase=Running')).items;
+  await eventually('both pods run', async () => (await running()).length === 2);
+  const [dead, alive] = ((await running()) as readonly KubernetesObject[]).map(({ metadata }) => metadata.name);
+  const wholeLog = (pod = '[^/]+') => new RegExp(`/pods/${pod}/log\\?container=web&timestamps=true&previous=false$`);
+  await user.page.route(wholeLog(), (route) =>
+    route.fulfill({ body: `2026-01-01T00:00:00Z needle of ${route.request().url().split('/').at(-2)}\n` }),
+  );
+  const recover = await user.fail(wholeLog(dead));
+  const reads = requestsOf(user, wholeLog(alive));
+  await user.open('/object/apps/v1/deployments/searched/web?tab=logs');
+  await user.page.getByLabel('Search the log').fill('needle');
+  await user.sees(`needle of ${alive}`);
+  await user.sees(`Cannot read the whole log of ${dead}: the API server is busy`);
+  await user.button('Save').click();
+  await user.sees('The saved file is incomplete.');
+
+  const before = reads.count;
+  await recover();
+  await seesAfterRetry(user, '2 lines in the whole log');
+  assert.equal(reads.count, before);
+});
+
+test('Run now spares a CronJob that has replaced the one that was shown', slow, async (t) => {
+  const user = await visitor(t, 'run');
+  const path = '/apis/batch/v1/namespaces/run';
+  const template = { spec: { ...deployment('web:1').spec.template.spec, restartPolicy: 'Never' } };
+  const spec = { schedule: '@yearly', jobTemplate: { spec: { template } } };
+  const cronJob = { apiVersion: 'batch/v1', kind: 'CronJob', metadata: { name: 'report' }, spec };
+  await user.apply(cronJob);
+  await user.page.routeWebSocket(/cronjobs/, () => {}); // The page does not learn of the replacement.
+  await user.open('/object/batch/v1/cronjobs/run/report');
+  await user.button('Run now').waitFor();
+  const replaced = Promise.withResolvers<void>();
+  await user.page.route(/cronjobs\/report$/, (route) => replaced.promise.then(() => route.continue()));
+  await user.button('Run now').click();
+  await send(user, 'DELETE', `${path}/cronjobs/report`);
+  await user.apply(cronJob);
+  replaced.resolve();
+  await user.sees('No Job was started');
+  assert.deepEqual((await send(user, 'GET', `${path}/jobs`)).items, []);
+
+  await user.page.reload();
+  await user.button('Run now').click();
+  await user.page.getByRole('heading', { name: 'Job report-manual-' }).waitFor();
 });
 
 test('Enter opens the row or the search result that was chosen, after another has appeared before it', slow, async (t) => {
@@ -220,10 +341,24 @@ test('Drain evicts the pods that it has listed, and spares one that has replaced
   user.page.once('dialog', (dialog) => void dialog.accept());
   await user.button('Drain').click();
   await user.sees('2 of 2: drained/moved');
+
+  // The reload for code that failed to load waits for the drain.
+  const reloads = requestsOf(user, /\/object\//);
+  const checks = requestsOf(user, /\/healthz$/);
+  await user.fail(/\.js$/);
+  await user.link('YAML').click();
+  await user.sees('A part of the dashboard failed to load');
+  await eventually('it considers a reload repeatedly', async () => {
+    await user.page.clock.fastForward(5_000);
+    return checks.count > 2;
+  });
+  assert.equal(reloads.count, 0);
+  await user.fail(/\/healthz$/); // Keeps the result on the page.
+
   await send(user, 'DELETE', 'pods/moved?gracePeriodSeconds=0');
   await user.apply(pod('moved', 'node-1'));
   evict();
-  await user.sees('Evicted 2 pods');
+  await user.sees('Evicted 1 pod; 1 had already left the node');
 
   const { items } = await send(user, 'GET', 'pods');
   const staying = (items as readonly KubernetesObject[]).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
@@ -399,21 +534,32 @@ test("Changes is in the order of the changes, by the cluster's clock, and keeps 
   assert.match((await lines())[0] ?? '', /^\d\d:\d\d:\d\d came and went ConfigMap order\/prices$/);
 });
 
-test('Changes retries a failed request, and kinds that were not compared', slow, async (t) => {
+test('Changes retries a failed request, and then only what was not compared, for the same period', slow, async (t) => {
   const user = await visitor(t, 'retried');
   const url = /history\/changes.*namespace=retried/;
-  await user.apply(configMap('prices'));
-  const kinds = ['Pod', 'Job'].map((kind) => ({
-    resource: { kind, plural: `${kind.toLowerCase()}s` },
-    changes: [],
-    gap: { message: 'busy' },
-  }));
-  await user.page.route(url, (route) => route.fulfill({ json: { since: { atMs: 1 }, kinds, unavailable: [] } }), { times: 1 });
-  await user.fail(url, 1);
+  await user.apply(configMap('prices'), deployment('web:1', { replicas: 0 }), {
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata: { name: 'env' },
+  });
+  const kinds = [
+    { resource: { group: '', kind: 'ConfigMap', plural: 'configmaps' }, changes: [], gap: { message: 'busy' } },
+    { resource: { group: '', kind: 'Pod', plural: 'pods' }, changes: [{ kind: 'new', after: { metadata: { name: 'kept' } } }] },
+  ];
+  const starts: (string | null)[] = [];
+  await user.page.route(url, (route) => {
+    const count = starts.push(new URL(route.request().url()).searchParams.get('at'));
+    if (count === 1) return route.fulfill({ status: 503 });
+    if (count === 2) return route.fulfill({ json: { since: { atMs: 1 }, kinds, unavailable: ['apps/v1'] } });
+    return route.continue();
+  });
   await user.open('/changes?ns=retried');
-  await user.sees('Pods, Jobs were not compared, retrying: busy');
+  await user.sees('were not compared, retrying: busy');
+  await user.sees('The API apps/v1 was not compared');
   await user.page.clock.fastForward(16_000);
-  await user.sees('new ConfigMap retried/prices');
+  for (const line of ['ConfigMap retried/prices', 'Deployment retried/web', 'Pod kept']) await user.sees(`new ${line}`);
+  assert.equal(await user.page.getByText('Secret retried/env').count(), 0);
+  assert.deepEqual(starts.slice(2), [starts[1]]);
   assert.equal(await user.page.locator('.problem').count(), 0);
 });
 
@@ -427,10 +573,12 @@ test('a deleted object loses its summary and actions, and links to its last cont
   await user.apply(configMap('prices'));
   await user.open('/object/core/v1/configmaps/deleted/prices');
   await user.button('Delete').waitFor();
-  await user.apply(configMap('prices', 'last'));
+  await user.apply(configMap('prices', 'last'), configMap('other'));
+  const asked = page.waitForResponse(/history\/changes/);
   await send(user, 'DELETE', 'configmaps/prices');
   await user.sees('ConfigMap prices was not found.');
   assert.deepEqual([await user.button('Delete').count(), await page.locator('.summary').count()], [0, 0]);
+  assert.doesNotMatch(await (await asked).text(), /"other"/);
   await seesLastContent();
 
   await send(user, 'DELETE', '/api/v1/namespaces/deleted');
