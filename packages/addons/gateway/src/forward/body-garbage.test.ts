@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { constants, type NodeGCPerformanceDetail, PerformanceObserver } from 'node:perf_hooks';
+import { constants, PerformanceObserver } from 'node:perf_hooks';
 import { test } from 'node:test';
 import { feature, requires, until } from '@flotilla/testing';
 import { bodyGarbageBytes } from '../limits.ts';
@@ -11,7 +11,7 @@ test(
   async (t) => {
     const kinds: number[] = [];
     const observer = new PerformanceObserver((list) => {
-      kinds.push(...list.getEntries().map((entry) => (entry.toJSON().detail as NodeGCPerformanceDetail).kind));
+      kinds.push(...list.getEntries().map((entry) => entry.toJSON().detail.kind));
     });
     t.after(() => observer.disconnect());
     const gc = t.mock.method(globalThis as { gc: NodeJS.GCFunction }, 'gc');
