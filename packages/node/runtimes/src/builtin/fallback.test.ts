@@ -1,4 +1,4 @@
-// @test tier=all process=own
+// @test tier=release process=own
 
 import assert from 'node:assert/strict';
 import { mkdir, writeFile } from 'node:fs/promises';

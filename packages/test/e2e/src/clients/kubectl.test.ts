@@ -1,4 +1,4 @@
-// @test tier=all cluster=small process=three-nodes
+// @test tier=release cluster=small process=three-nodes
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';

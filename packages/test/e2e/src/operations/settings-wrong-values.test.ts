@@ -1,4 +1,4 @@
-// @test tier=all cluster=small timeout=30m
+// @test tier=release cluster=small timeout=30m
 // @test reads=packages/docs/operate,packages/docs/repair,packages/docs/security
 
 import assert from 'node:assert/strict';
