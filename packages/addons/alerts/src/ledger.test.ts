@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { diskWarnings, type Report } from '@flotilla/why';
+import { diskWarnings, type Finding, type ObjectRef, type Report } from '@flotilla/why';
 import { emptyLedger, markDelivered, observe } from './ledger.ts';
 import { merge } from './merge.ts';
 import { observationOf } from './problems.ts';
@@ -77,6 +77,30 @@ test('a second workload with the same cause is announced, and a replaced pod is 
   sender.see(affecting('web-1', 'web'));
   assert.equal(sender.see(affecting('web-2', 'web')), '');
   assert.match(sender.see(affecting('web-2', 'web', 'api')), /Affected: Deployment site\/api, Deployment site\/web/);
+});
+
+const inSite = (kind: string, name: string) => ({ apiVersion: 'v1', kind, namespace: 'site', name });
+const resolvers = findingOf('UpstreamDnsDown', 'The resolvers fail', { kind: 'Node', name: 'n1' });
+const reaching = (finding: Finding, ...others: ObjectRef[]) => ({ ...finding, affected: [...finding.affected, ...others] });
+
+test('a fault of a node or an add-on is announced again for a second node, but not for a passing Job', () => {
+  const sender = new Sender();
+  const dns = findingOf('NoEndpoints', 'DNS is down', { kind: 'Service', namespace: 'kube-system', name: 'kube-dns' });
+  sender.see({ findings: [resolvers, dns] });
+  assert.equal(sender.see({ findings: [resolvers, dns].map((one) => reaching(one, inSite('CronJob', 'mail'))) }), '');
+  assert.match(sender.see({ findings: [reaching(resolvers, ...lostNode('n2').affected), dns] }), /Node n1, Node n2/);
+});
+
+test('a Service that is down gets the fix of a shared fault only if it has no cause of its own', () => {
+  const service = inSite('Service', 'web');
+  const fixOf = (...causes: Finding[]) => {
+    const findings = causes.map((one) => ({ ...reaching(one, service), fix: { text: one.reason } }));
+    const { problems } = observationOf({ summary: '', skipped: [], findings, downServices: [service] }, 'vm1');
+    return problems.find(({ reason }) => reason === 'ServiceDown')?.fix;
+  };
+  assert.equal(fixOf(resolvers, crashing('web')), 'ContainerFails');
+  assert.equal(fixOf(resolvers), 'UpstreamDnsDown');
+  assert.equal(fixOf(resolvers, lostNode('n2'), crashing('web')), 'NodeUnreachable');
 });
 
 test('a lost host stands for the missing replicas of every kind of workload', () => {

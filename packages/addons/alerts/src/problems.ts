@@ -77,6 +77,12 @@ function affectedNames(affected: readonly ObjectRef[]): readonly string[] {
     .sort();
 }
 
+/** Whether it is the fault of a node or an add-on, which affects whatever happens to depend on that, such as a passing Job. */
+function isShared({ reason, chain }: Finding): boolean {
+  const root = chain.at(-1);
+  return root?.kind === 'Node' || (reason === 'NoEndpoints' && root?.namespace === 'kube-system');
+}
+
 function affectedLines(names: readonly string[]): readonly string[] {
   const lines: string[] = [];
   for (const [index, name] of names.entries()) {
@@ -170,7 +176,10 @@ function hostProblem(host: string, [first, ...others]: readonly Finding[]): read
 function serviceProblem(service: ObjectRef, findings: readonly Finding[]): Problem {
   const { name, namespace } = service;
   const isService = (ref: ObjectRef) => refText(ref) === refText(service);
-  const causes = findings.filter(({ affected }) => affected.some(isService)).slice(0, causesMax);
+  const all = findings.filter(({ affected }) => affected.some(isService));
+  // A shared fault also affects Services that are up, so it is the cause only if its node is lost or there is no other.
+  const own = all.filter((finding) => !isShared(finding) || hostReasons.includes(finding.reason));
+  const causes = (own.length > 0 ? own : all).slice(0, causesMax);
   const fix = causes[0]?.fix ?? { text: 'Check its pods.', command: `flotilla why -n ${namespace} service/${name}` };
   return bounded({
     key: `ServiceDown ${namespace}/${name}`,
@@ -186,9 +195,11 @@ function serviceProblem(service: ObjectRef, findings: readonly Finding[]): Probl
   });
 }
 
-function findingProblem({ id, reason, cause, evidence, fix, chain, affected }: Finding): Problem {
+function findingProblem(finding: Finding): Problem {
+  const { id, reason, cause, evidence, fix, chain, affected } = finding;
   const names = affectedNames(affected);
   const root = chain.at(-1);
+  const faulty = affected.filter(({ kind, namespace }) => kind === root?.kind && namespace === root.namespace);
   const isWorkload = workloadKinds.includes(root?.kind ?? '') || reason === 'DeadWebhook';
   const faultKind = isWorkload ? 'workload' : 'usual';
   const isDeliberate = deliberateReasons.includes(reason);
@@ -199,7 +210,7 @@ function findingProblem({ id, reason, cause, evidence, fix, chain, affected }: F
     kind: isDeliberate ? 'deliberate' : faultKind,
     cause,
     evidence: [...(affected.length > 1 ? affectedLines(names) : []), ...evidence],
-    scope: digest(names.join()),
+    scope: digest((isShared(finding) ? affectedNames(faulty) : names).join()),
     fix: fix.text,
     command: fix.command,
     namespace: root?.namespace,
