@@ -100,8 +100,11 @@ export const missedErrorsMax = 5;
 export const releaseEffectSeconds = 600;
 /** Writes that are at most this far apart are one change, such as those of one `kubectl apply` and of the controllers. */
 export const sameChangeSeconds = 2;
-/** How long a node's probes may still show a fault after its repair. */
-export const probeRecoverySeconds = 45;
+/**
+ * How long a node's probes may still show a fault after a repair, and how long before it they may have begun to fail.
+ * `seconds` must stay below the 45 s for which a problem must be absent before its alert ends.
+ */
+export const probeRecovery = { seconds: 30, failedSecondsMax: 300 } as const;
 /**
  * How long a report that may be partial waits for the API. Each of its later steps still gets `stepMs`. Every `tickMs`, it
  * continues with the responses that have arrived.

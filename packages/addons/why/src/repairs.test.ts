@@ -71,8 +71,10 @@ test('probes that have not run since a process came back do not blame the firewa
     node('b', since('PodNetworkProblem', 'True', faultSeconds, { reason: 'NoReply', message: 'Pods on a fail' })),
   ];
   assert.deepEqual(reasons(after(5, 100)), []);
-  for (const lasting of [after(50, 100), after(20, 5)]) assert.deepEqual(reasons(lasting).sort(), ['PodNetworkDown']);
+  for (const lasting of [after(35, 100), after(20, 5), after(5, 8_000)])
+    assert.deepEqual(reasons(lasting).sort(), ['PodNetworkDown']);
   assert.deepEqual(reasons(after(50, 100).slice(0, 1)), ['ServicesUnreachable']);
+  assert.deepEqual(reasons(after(5, 8_000).slice(0, 1)), ['ServicesUnreachable']);
 });
 
 test('an exit at the shutdown of a machine is no crash', () => {

@@ -157,6 +157,44 @@ const written = (object: Persisted, seconds: number, annotations: object = {}): 
 });
 const blamed = (objects: readonly Persisted[]) => problems([...objects, traffic(broken)])[0]?.cause.split(', since ')[1];
 
+/** The number of problems, eight minutes after a burst of errors. */
+const afterBurst = (failingAddresses: string[], ...objects: readonly Persisted[]) =>
+  problems([...objects, deployment(), replicaSet(9_000), traffic('11/11', { pauseSeconds: 480, failingAddresses })]).length;
+
+test("the gateway's own errors end with a later repair of the route, but an application's do not", () => {
+  const served = make('Pod', 'a', { ...pod('a', '10.0.0.7'), spec: { nodeName: 'n' } });
+  const recovered = (name: string, type: string, seconds: number) =>
+    make('Node', name, {
+      status: {
+        conditions: [
+          { type: 'Ready', status: 'True' },
+          { type, status: 'False', lastTransitionTime: ago(seconds) },
+        ],
+      },
+    });
+  const steady = recovered('n', 'ProcessProblem', 9_000);
+  const labels = { 'kubernetes.io/service-name': 'gateway' };
+  const gateways = make('EndpointSlice', 'gateway', { endpoints: [{ nodeName: 'edge', addresses: [] }] }, { labels });
+  const repairs = (seconds: number) => [
+    [written(ingress, seconds), service],
+    [ingress, written(service, seconds)],
+    [ingress, { ...service, metadata: { ...service.metadata, creationTimestamp: ago(seconds) } }],
+    [ingress, service, recovered('n', 'ProcessProblem', seconds)],
+    [ingress, service, recovered('n', 'PodNetworkProblem', seconds)],
+    [ingress, service, gateways, recovered('edge', 'ProcessProblem', seconds)],
+  ];
+  for (const objects of repairs(100)) assert.equal(afterBurst([], served, ...objects, steady), 0);
+  for (const objects of repairs(100)) assert.equal(afterBurst(['10.0.0.7'], served, ...objects, steady), 1);
+  // These are older than the errors, apart from their status writes.
+  for (const objects of repairs(550)) assert.equal(afterBurst([], served, ...objects, steady), 1);
+  assert.equal(afterBurst([], served, steady, ingress, service, recovered('other', 'ProcessProblem', 100)), 1);
+});
+
+test('an edit does not end the errors of a backend outside of the cluster', () => {
+  const external = written(make('Service', 'web', { spec: { type: 'ExternalName' } }), 100);
+  assert.deepEqual([afterBurst(['example.com'], ingress, external), afterBurst([], ingress, external)], [1, 0]);
+});
+
 test('a rollout after a release is blamed, but one during it is part of it', () => {
   const objects = [ingress, service, deployment(), replicaSet(80), pod('a', '10.0.0.7')];
   assert.equal(blamed([...objects, written(release(7, 200), 190)]), 'revision 4 of Deployment web');

@@ -1,6 +1,15 @@
 /** Reports the Ingresses and routes that keep answering with server errors, from the figures that the gateways publish. */
 
-import { type Event, isReady, type Persisted, type Pod, resourceTypes, siteTraffic, trafficIn } from '@flotilla/api';
+import {
+  type Event,
+  isReady,
+  type Persisted,
+  type Pod,
+  resourceTypes,
+  type Service,
+  siteTraffic,
+  trafficIn,
+} from '@flotilla/api';
 import { type Finding, finding, refKey, refOf } from '../finding.ts';
 import { type Backend, followBackend } from '../kinds/backend.ts';
 import { ingressBackends } from '../kinds/ingress.ts';
@@ -8,6 +17,7 @@ import { routeBackends, routeTypes } from '../kinds/route.ts';
 import { podsOf } from '../kinds/service.ts';
 import { endpointDelaySeconds, lastOutputSeconds, sitePodsMax } from '../limits.ts';
 import { referencedObjects } from '../pods/references.ts';
+import { isRouteRepaired } from '../repairs.ts';
 import { kubectlOn } from '../text.ts';
 import { conditionOf, namesOf, type View, withheldEvidence } from '../view.ts';
 import { workloadOf } from '../workloads.ts';
@@ -69,9 +79,8 @@ function siteOf(view: View, { metadata: { namespace = '' }, involvedObject }: Ev
   return { object: { apiVersion, kind, metadata: { namespace, name, uid } } as Persisted, backends };
 }
 
-function readyPodsOf(view: View, backends: readonly Backend[]): readonly ServingPod[] {
-  const services = new Set(backends.flatMap(({ namespace, name }) => view.get(resourceTypes.services, namespace, name) ?? []));
-  return [...services].flatMap((service) =>
+function readyPodsOf(view: View, services: readonly Persisted<Service>[]): readonly ServingPod[] {
+  return [...new Set(services)].flatMap((service) =>
     (podsOf(view, service) ?? [])
       .filter((pod) => isReady(pod) && pod.metadata.deletionTimestamp === undefined)
       .map((pod) => ({ service, pod })),
@@ -79,7 +88,8 @@ function readyPodsOf(view: View, backends: readonly Backend[]): readonly Serving
 }
 
 function explain(view: View, { object, backends }: Site, run: ErrorRun, addresses: readonly string[]): readonly Finding[] {
-  const serving = readyPodsOf(view, backends);
+  const targets = backends.flatMap(({ namespace, name }) => view.get(resourceTypes.services, namespace, name) ?? []);
+  const serving = readyPodsOf(view, targets);
   const isNew = ({ pod }: ServingPod) =>
     Date.parse(conditionOf(pod, 'Ready', 'True')?.lastTransitionTime ?? '') + endpointDelaySeconds * 1_000 > run.lastMs;
   const failing = serving.filter((one) => !isNew(one) && one.pod.status?.podIPs?.some(({ ip }) => addresses.includes(ip)));
@@ -88,6 +98,10 @@ function explain(view: View, { object, backends }: Site, run: ErrorRun, addresse
     if (serving.some(isNew)) return [];
     // A backend without working pods has its own finding, or is scaled to zero on purpose.
     if (backends.some((backend) => followBackend(view, object, backend).length > 0)) return [];
+    // The gateway names no address if it has reached no backend. Only such errors are ended by an edit or by a node's recovery.
+    const isOfExternalBackend = serving.length === 0 && addresses.length > 0;
+    const ready = serving.map(({ pod }) => pod);
+    if (!isOfExternalBackend && isRouteRepaired(view, [object, ...targets], ready, run.lastMs)) return [];
   }
 
   const pods = failing.map(({ pod }) => pod);
