@@ -1,6 +1,6 @@
-import { applicationMarkOf, type ResourceType, resourceTypes } from '@flotilla/api';
+import { applicationMarkOf } from '@flotilla/api';
+import { analysers } from './analysers.ts';
 import { type Finding, refKey, refOf } from './finding.ts';
-import { routeTypes } from './kinds/route.ts';
 import type { View } from './view.ts';
 
 /** An application of `flotilla deploy`, with the problems that harm it. */
@@ -10,21 +10,13 @@ export interface ApplicationFindings {
   readonly findings: readonly Finding[];
 }
 
-const { deployments, statefulSets, daemonSets, cronJobs, jobs, pods, services, ingresses, persistentVolumeClaims } =
-  resourceTypes;
-// The cast is safe, because only the objects' metadata is read.
-const memberTypes = [
-  ...[deployments, statefulSets, daemonSets, cronJobs, jobs, pods, services, ingresses, persistentVolumeClaims],
-  ...routeTypes,
-] as readonly ResourceType[];
-
 /**
  * Gives each application the findings that affect one of its objects.
  * @param namespace where the objects are; omit for all namespaces
  */
 export function byApplication(view: View, findings: readonly Finding[], namespace?: string): readonly ApplicationFindings[] {
-  const members = memberTypes
-    .flatMap((type) => view.list(type, namespace) ?? [])
+  const members = analysers
+    .flatMap(({ type }) => (type.namespaced ? (view.list(type, namespace) ?? []) : []))
     .flatMap((object) => {
       const mark = applicationMarkOf(object);
       return mark === undefined ? [] : { mark, key: refKey(refOf(object)) };

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Persisted, resourceTypes, statusErrors } from '@flotilla/api';
+import { gatewayControllerName, type Persisted, resourceTypes, statusErrors } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { analyseCluster } from './analysers.ts';
 import { withHostProblems } from './host-problems.ts';
@@ -12,7 +12,9 @@ import { podEvent, podWith } from './testing/pods.ts';
 const system = { namespace: 'kube-system' };
 const marked = { annotations: { 'flotilla.local/application': 'default/shop' } };
 const labels = { app: 'web' };
-const ingress = make('Ingress', 'shop', { spec: { defaultBackend: { service: { name: 'web', port: { number: 80 } } } } }, marked);
+const defaultBackend = { service: { name: 'web', port: { number: 80 } } };
+const ingress = make('Ingress', 'shop', { spec: { ingressClassName: 'flotilla', defaultBackend } }, marked);
+const ingressClass = make('IngressClass', 'flotilla', { spec: { controller: gatewayControllerName } });
 const set = make('StatefulSet', 'web', { spec: { template: { metadata: { labels } } } }, marked);
 const backend = [
   set,
@@ -53,7 +55,7 @@ interface Faults {
 /** The site's pod runs on node a, and the add-ons on node b. */
 function cluster({ gateway = { b: true }, dns = { b: true }, ...conditions }: Faults): readonly Persisted[] {
   const nodes = (['a', 'b', 'c'] as const).map((name) => node(name, ...(conditions[name] ? [conditions[name]] : [])));
-  return [ingress, ...backend, ...nodes, ...addon('gateway', gateway), ...addon('kube-dns', dns)];
+  return [ingress, ingressClass, ...backend, ...nodes, ...addon('gateway', gateway), ...addon('kube-dns', dns)];
 }
 
 const problem = (type: string, reason: string, message = '') => ({ type, status: 'True', reason, message });
@@ -124,7 +126,7 @@ test('a cluster that runs without DNS harms no application', async () => {
   const addressed = make('Node', 'a', {
     status: { ...ready('True'), addresses: [{ type: 'InternalIP', address: '192.0.2.1' }] },
   });
-  const client = clientOf([ingress, ...backend, addressed]);
+  const client = clientOf([ingress, ingressClass, ...backend, addressed]);
   assert.equal((await diagnoseCluster(client)).findings[0]?.reason, 'MissingClusterDns');
   assert.deepEqual(await narrowAnswers(client), Array(4).fill([]));
 });
@@ -143,7 +145,8 @@ test('a stopped gateway harms neither a workload, nor a release, nor the Ingress
 
 test("a route depends on its Gateway's processes, and that Gateway's Service is no second problem", () => {
   const objects = [
-    make('Gateway', 'edge', { spec: {} }),
+    make('GatewayClass', 'flotilla', { spec: { controllerName: gatewayControllerName } }),
+    make('Gateway', 'edge', { spec: { gatewayClassName: 'flotilla' } }),
     make('HTTPRoute', 'api', { spec: { parentRefs: [{ name: 'edge' }] } }),
     make('Service', 'gateway-edge', { spec: { ports: [{ port: 80 }] } }, { labels: { 'flotilla.local/gateway-uid': 'edge' } }),
   ];
@@ -169,17 +172,52 @@ test('a user learns only what RBAC lets them read, and is told what was not chec
 });
 
 test("a namespace's report names no object of another one that shares the fault", async () => {
-  const foreign = make('Ingress', 'foreign', { spec: {} }, { namespace: 'other' });
+  const foreign = make('Ingress', 'foreign', { spec: { ingressClassName: 'flotilla' } }, { namespace: 'other' });
   const client = clientOf([...withoutGateway, foreign]);
   assert.match(JSON.stringify(await diagnoseCluster(client)), /foreign/);
   assert.doesNotMatch(JSON.stringify(await diagnoseCluster(client, { namespace: 'default' })), /foreign/);
 });
 
-test("what only the supervisor knows of an add-on's process becomes the fix for its outage", async () => {
-  const report = await diagnoseCluster(clientOf(cluster({ dns: { b: false } })));
-  const { findings } = withHostProblems(report, [{ host: 'b', address: undefined, clauses: ['dns-1 is stopped'] }]);
-  assert.deepEqual(
-    findings.map(({ fix }) => fix.command),
-    ['flotilla start dns-1'],
-  );
+test('a stopped gateway does not harm an Ingress or a Gateway whose class does not exist', () => {
+  const others = [
+    make('Ingress', 'other', { spec: {} }, { annotations: { 'kubernetes.io/ingress.class': 'traefik' } }),
+    make('Gateway', 'other', { spec: { gatewayClassName: 'traefik' } }),
+  ];
+  const [outage] = analyseCluster(viewOf([...withoutGateway, ...others]));
+  const names = outage?.affected.map(({ name }) => name);
+  assert.deepEqual([names?.includes('shop'), names?.includes('other')], [true, false]);
+});
+
+test("a node's disk is read only for a pod that is not ready, or under DiskPressure", async () => {
+  const paths: string[] = [];
+  await narrowAnswers(clientOf(cluster({}), (path) => paths.push(path)));
+  assert.doesNotMatch(paths.join(), /stats/);
+
+  const disk = () => ({ availableBytes: 0, capacityBytes: 2 ** 30 });
+  const reasons = (...objects: Persisted[]) => analyseCluster(viewOf(objects, { disk }), 'default').map(({ reason }) => reason);
+  assert.ok(reasons(node('n'), podWith({})).includes('DiskFull'));
+  assert.deepEqual(reasons(node('n', problem('DiskPressure', '')), podWith({}, { ready: true })), ['DiskPressure']);
+});
+
+test("an application has the problems of each of its objects, and not those of another namespace's with its name", async () => {
+  const target = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'typo' };
+  const autoscaler = make('HorizontalPodAutoscaler', 'web', { spec: { scaleTargetRef: target } }, marked);
+  const foreign = make('Deployment', 'x', { spec: { replicas: 0 } }, { annotations: { 'flotilla.local/application': 'b/shop' } });
+  const client = clientOf([foreign, ...cluster({}), autoscaler, ...addon('metrics-server', { b: false })]);
+  const report = await diagnoseApplication(client, { namespace: 'default', name: 'shop' });
+  assert.match(report?.findings[0]?.cause ?? '', /^The metrics API is down/);
+  assert.match(report?.summary ?? '', /found for application shop \(namespace default\)\.$/);
+});
+
+test("what only the supervisor knows of an add-on's processes replaces its outage", async () => {
+  const report = await diagnoseCluster(clientOf(cluster({ dns: { b: false, c: false } })), { namespace: 'default' });
+  const stoppedOn = { b: 'dns-1', c: 'dns-2', d: 'scheduler-1' };
+  const hosts = Object.entries(stoppedOn).map(([host, name]) => ({ host, address: undefined, clauses: [`${name} is stopped`] }));
+  const { summary, findings } = withHostProblems(report, hosts, false);
+  assert.equal(summary, '2 problems found in namespace default.');
+  assert.deepEqual(causesOf({ findings }), ['On host c, dns-2 is stopped', 'On host b, dns-1 is stopped']);
+  for (const { reason, evidence, chain, affected } of findings) {
+    assert.deepEqual([reason, chain[0]?.kind, affected[0]?.kind], ['ProcessProblem', 'Ingress', 'Ingress']);
+    assert.match(evidence[0] ?? '', /^Cluster DNS is down/);
+  }
 });

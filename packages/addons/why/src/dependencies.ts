@@ -8,8 +8,8 @@ import {
   gatewayControllerName,
   type Ingress,
   ingressClassOf,
-  internalAddresses,
   isConsolePod,
+  isReady,
   type Node,
   type Persisted,
   type Pod,
@@ -18,25 +18,19 @@ import {
   type Service,
   resourceTypes as types,
 } from '@flotilla/api';
+import { isGatewayService } from '@flotilla/client';
 import { attributeTo, type Finding, group, refKey, refOf } from './finding.ts';
-import {
-  type Addon,
-  addonOf,
-  addonOutage,
-  dnsAddon,
-  gatewayAddon,
-  isServiceOfGateway,
-  metricsAddon,
-} from './infrastructure/addons.ts';
+import { type Addon, addonOf, addonOutage, dnsAddon, gatewayAddon, metricsAddon } from './infrastructure/addons.ts';
+import { diskFull } from './infrastructure/disk.ts';
 import { dnsProblems } from './infrastructure/dns.ts';
-import { endpointsOf } from './infrastructure/endpoints.ts';
-import { analyseNode } from './infrastructure/node.ts';
+import { type Endpoint, endpointsOf, nodeOfEndpoint } from './infrastructure/endpoints.ts';
+import { trafficFaults } from './infrastructure/node.ts';
 import type { Backend } from './kinds/backend.ts';
 import { type GatewayObject, gatewayClasses, gateways } from './kinds/gateway-types.ts';
 import { ingressBackends } from './kinds/ingress.ts';
 import { routeBackends, routeGateways, routeTypes } from './kinds/route.ts';
 import { backendProblems, podsOf } from './kinds/service.ts';
-import type { View } from './view.ts';
+import { conditionOf, type View } from './view.ts';
 import { ownedBy } from './workloads.ts';
 
 /** The faults of a node that lose the traffic of its pods and of its gateway. */
@@ -50,7 +44,7 @@ const trafficReasons: readonly string[] = [
   'NetworkUnavailable',
 ];
 /** Those that harm only its pods. A pod's own analysis finds that its node is down. */
-const podReasons: readonly string[] = ['ServicesUnreachable', 'UpstreamDnsDown', 'DiskFull', 'DiskPressure'];
+const podReasons: readonly string[] = ['ServicesUnreachable', 'UpstreamDnsDown'];
 const downReasons: readonly string[] = ['NodeUnreachable', 'NodeNotReady'];
 
 /** The kinds that depend on something, from the visitor to the pod. */
@@ -111,16 +105,19 @@ class Dependencies {
     switch (object.kind) {
       case 'Ingress': {
         const ingress = object as Persisted<Ingress>;
-        const controller = () => view.get(types.ingressClasses, undefined, ingressClassOf(ingress))?.spec?.controller;
-        return [...this.#ofGateway(controller), ...ofBackends(ingressBackends(ingress))];
+        const classOf = () => view.get(types.ingressClasses, undefined, ingressClassOf(ingress));
+        return [...this.#ofGateway(classOf, ({ spec }) => spec?.controller), ...ofBackends(ingressBackends(ingress))];
       }
       case 'Gateway': {
         const className = (object as Persisted<GatewayObject>).spec?.gatewayClassName ?? '';
-        return this.#ofGateway(() => view.get(gatewayClasses, undefined, className)?.spec?.controllerName);
+        return this.#ofGateway(
+          () => view.get(gatewayClasses, undefined, className),
+          ({ spec }) => spec?.controllerName,
+        );
       }
       case 'Service': {
         const service = object as Persisted<Service>;
-        if (!isServiceOfGateway(service)) return of(podsOf(view, service));
+        if (!isGatewayService(service)) return of(podsOf(view, service));
         const faults = this.#ofAddon(gatewayAddon);
         if (faults.length > 0) this.explained.add(addonOutage(service, gatewayAddon).id);
         return faults;
@@ -151,13 +148,21 @@ class Dependencies {
 
     const node = this.#view.get(types.nodes, undefined, nodeName);
     const usesDns = dnsPolicy === 'ClusterFirstWithHostNet' || (dnsPolicy === 'ClusterFirst' && !hostNetwork);
-    return [...(usesDns ? this.#ofDns() : []), ...(node ? this.#ofNode(node, [...trafficReasons, ...podReasons], 'proxy') : [])];
+    const ofDns = usesDns ? this.#ofDns() : [];
+    if (!node) return ofDns;
+
+    // A disk is read from its kubelet, which is too costly for reports that are polled while all is well.
+    const isSuspect = !isReady(pod) || conditionOf(node, 'DiskPressure', 'True') !== undefined;
+    const ofDisk = isSuspect ? this.#once(`disk ${nodeName}`, () => diskFull(this.#view, node)) : [];
+    return [...ofDns, ...this.#ofNode(node, [...trafficReasons, ...podReasons], 'proxy'), ...ofDisk];
   }
 
-  /** @param controllerOf of the object's class. One that the user may not read is assumed to be the built-in one. */
-  #ofGateway(controllerOf: () => string | undefined): readonly Finding[] {
+  /** @param classOf the object's class. One that the user may not read is assumed to be the built-in one, but a missing one is not. */
+  #ofGateway<T>(classOf: () => T | null | undefined, controllerOf: (found: T) => string | undefined): readonly Finding[] {
     const faults = this.#ofAddon(gatewayAddon);
-    return faults.length > 0 && (controllerOf() ?? gatewayControllerName) === gatewayControllerName ? faults : [];
+    if (faults.length === 0) return [];
+    const found = classOf();
+    return found === undefined || (found !== null && controllerOf(found) === gatewayControllerName) ? faults : [];
   }
 
   /** Cluster DNS may also be served by the user's pods. Nothing depends on one that was never installed. */
@@ -177,9 +182,8 @@ class Dependencies {
   /** A process that is not ready gets no traffic, so its faults do no harm while another one is. */
   #ofAddonService(service: Persisted<Service>, addon: Addon): readonly Finding[] {
     const endpoints = endpointsOf(this.#view, addon.namespace, addon.service) ?? [];
-    const ofHost = ({ addresses, nodeName }: (typeof endpoints)[number], reasons: readonly string[], ...processes: string[]) => {
-      const isHost = (node: Node) => node.metadata.name === nodeName || internalAddresses(node).includes(addresses[0] ?? '');
-      const node = this.#view.list(types.nodes)?.find(isHost);
+    const ofHost = (endpoint: Endpoint, reasons: readonly string[], ...processes: string[]) => {
+      const node = nodeOfEndpoint(this.#view, endpoint);
       return node ? this.#ofNode(node, reasons, addon.component, ...processes) : [];
     };
 
@@ -205,7 +209,7 @@ class Dependencies {
     const key = refKey(refOf(node));
     // A node's analysis also has the broken links to a peer that is at fault.
     const faults = this.#once(`own ${key}`, () =>
-      analyseNode(this.#view, node).findings.filter(({ affected }) => affected.some((ref) => refKey(ref) === key)),
+      trafficFaults(this.#view, node).filter(({ affected }) => affected.some((ref) => refKey(ref) === key)),
     );
     const hasFailed = failingProcesses(node).some(
       ({ component, clause }) => components.includes(component) || clause.startsWith('the network '),

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { statusErrors } from '@flotilla/api';
+import { type Persisted, type Pod, resourceTypes, statusErrors } from '@flotilla/api';
 import { type Clock, ManualClock, sleep } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
-import { diagnoseCluster } from './report.ts';
+import { diagnose, diagnoseCluster, diagnoseConnection, type Report } from './report.ts';
 import { clientOf } from './testing/client.ts';
 import { make } from './testing/objects.ts';
 
@@ -20,7 +20,8 @@ function userOf(allowedPaths: RegExp, defaultNamespace = 'shop'): ApiClient {
 
 test('the user of one namespace gets a report on it, even if the user may also list nodes', async () => {
   for (const allowed of [/shop/, /shop|nodes/]) {
-    const { summary, skipped } = await diagnoseCluster(userOf(allowed));
+    const { summary, skipped, incomplete } = await diagnoseCluster(userOf(allowed));
+    assert.equal(incomplete, undefined);
     assert.equal(summary, '1 problem found in namespace shop.');
     assert.match(skipped.join('\n'), /^namespaces other than shop.*$/);
   }
@@ -51,11 +52,12 @@ async function withApi(intercept: (path: string, clock: Clock) => unknown, isPar
 }
 
 test('a slow cluster gets the findings so far, and the names of what was not checked', async () => {
-  const { summary, skipped, tookMs } = await withApi((path) => {
+  const { summary, skipped, incomplete, tookMs } = await withApi((path) => {
     if (path.endsWith('/ingresses')) throw statusErrors.serviceUnavailable('busy');
     return /componentstatuses|events|services/.test(path) ? new Promise(() => {}) : undefined;
   });
   assert.equal(summary, '1 problem found in what could be checked.');
+  assert.equal(incomplete, true);
   assert.match(skipped.join('\n'), /^ingresses: busy$/m);
   assert.match(skipped.join('\n'), /^(?=.*events)(?=.*services).*: the API did not respond in time$/m);
   assert.ok(tookMs <= 40_000, `${tookMs} ms`);
@@ -71,4 +73,34 @@ test('a failing API is an error if nothing was checked, or if the caller needs a
     paths.test(path) && Promise.reject(statusErrors.serviceUnavailable('busy'));
   await assert.rejects(withApi(failing(/./)), /busy/);
   await assert.rejects(withApi(failing(/ingresses/), false), /busy/);
+});
+
+const partial = { isPartialUseful: true };
+const busyFor = (paths: RegExp, ...objects: readonly Persisted[]) =>
+  clientOf(
+    objects,
+    (path) => {
+      if (path.includes('gateway.networking.k8s.io')) throw statusErrors.notFoundPath();
+      if (paths.test(path)) throw statusErrors.serviceUnavailable('busy');
+    },
+    new ManualClock(),
+  );
+
+test('a kind that is not installed does not count as checked', () =>
+  assert.rejects(diagnoseCluster(busyFor(/./), { ...partial, namespace: 'shop' }), /busy/));
+
+test('an incomplete report on an object or a connection claims nothing about what it could not read', async () => {
+  const gist = ({ summary, incomplete }: Report) => incomplete && summary;
+  const set = make('StatefulSet', 'db', { spec: { replicas: 3 } });
+  assert.equal(
+    gist(await diagnose(busyFor(/pods/), resourceTypes.statefulSets, set, partial)),
+    'No problems found for StatefulSet db in what could be checked.',
+  );
+
+  const pod = make('Pod', 'a', { status: { phase: 'Running' } }) as Persisted<Pod>;
+  const to = { namespace: 'default', name: 'db', port: 80 };
+  assert.equal(
+    gist(await diagnoseConnection(busyFor(/services|networkpolicies/), pod, to, partial)),
+    'No problems found for the connection from pod a to Service db in what could be checked.',
+  );
 });

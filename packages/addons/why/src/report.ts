@@ -7,7 +7,7 @@ import { analyseConnection } from './connection.ts';
 import { downServices } from './down-services.ts';
 import { endedSummary } from './ended.ts';
 import type { Warning } from './finding.ts';
-import { type Analysis, type Finding, group, type ObjectRef, refOf } from './finding.ts';
+import { type Analysis, type Finding, group, isProblem, type ObjectRef, refOf } from './finding.ts';
 import { ineffectiveRuleWarnings } from './ineffective-rules.ts';
 import { learnerProblems, storeQuorumProblems } from './infrastructure/store.ts';
 import { slowDiskProblems } from './infrastructure/store-capacity.ts';
@@ -18,7 +18,7 @@ import { pressureWarnings } from './pressure-warnings.ts';
 import { spreadWarnings } from './replica-spread.ts';
 import { Snapshot, type SnapshotOptions } from './snapshot.ts';
 import { taintWarnings } from './tainted-nodes.ts';
-import { count } from './text.ts';
+import { tally } from './text.ts';
 import { undrainedPodWarnings } from './undrained-pods.ts';
 import type { View } from './view.ts';
 import { clusterWarnings } from './warnings.ts';
@@ -27,8 +27,10 @@ import { clusterWarnings } from './warnings.ts';
 export interface Report extends Analysis {
   /** The diagnosed object. Absent in a report on a whole cluster or namespace. */
   readonly object?: ObjectRef;
-  /** What could not be checked with the user's permissions. */
+  /** What could not be checked, for lack of a permission or because a request failed. */
   readonly skipped: readonly string[];
+  /** Set if a request failed or timed out, so that problems may be missing. A lack of permissions does not set it. */
+  readonly incomplete?: boolean;
   /** Set if those permissions allowed no check at all, so that the lack of findings means nothing. */
   readonly checkedNothing?: boolean;
   /** What will stop the cluster later. Only a report on the whole cluster has them. */
@@ -69,7 +71,7 @@ export async function diagnose(
   const findings = options.includesTraffic
     ? await snapshot.settle((view) => withSurroundings(view, type, object, analysis.findings))
     : analysis.findings;
-  const report = { object: refOf(object), ...analysis, findings, skipped: [...snapshot.skipped] };
+  const report = reportOn(snapshot, object, `${type.kind} ${object.metadata.name}`, { ...analysis, findings });
   const isRelevant = analysis.findings.some(({ reason }) => placementReasons.includes(reason));
   const isWanted = options.placement === 'always' || (options.placement === 'unschedulable' && isRelevant);
   if (!isWanted || type.group !== '' || type.plural !== 'pods') return report;
@@ -105,7 +107,7 @@ export async function diagnoseCluster(
   if (listsDownServices && coversCluster) return { ...report, downServices: await snapshot.settle(downServices) };
   if (report.skipped.length === 0) return report;
 
-  const hasChecked = analysers.some(({ type }) => snapshot.list(type, namespace) !== undefined);
+  const hasChecked = snapshot.hasResponse && analysers.some(({ type }) => snapshot.list(type, namespace) !== undefined);
   if (snapshot.isIncomplete) {
     if (hasChecked || report.findings.length > 0) return report;
     throw snapshot.failures[0];
@@ -136,13 +138,23 @@ export async function diagnoseApplication(
 ): Promise<Report | undefined> {
   const snapshot = new Snapshot(client, options);
   const all = await snapshot.settle((view) => byApplication(view, analyseCluster(view, namespace), namespace));
-  const application = all.find((one) => one.name === name);
+  const application = all.find((one) => one.namespace === namespace && one.name === name);
   if (application === undefined && snapshot.isIncomplete) throw snapshot.failures[0];
   if (application === undefined) return undefined;
 
   const { findings } = application;
-  const summary = `Application ${name}: ${tally(findings).toLowerCase()}${checkedScope(snapshot) ?? ''}.`;
-  return { summary, findings, skipped: [...snapshot.skipped] };
+  const summary = `${tally(findings)} for application ${name} (namespace ${namespace})${checkedScope(snapshot) ?? ''}.`;
+  return { summary, findings, ...gapsOf(snapshot) };
+}
+
+/** An analyser's summary counts what it was not given as absent, so an incomplete report has none of it. */
+function reportOn(snapshot: Snapshot, object: Persisted, subject: string, { summary, findings }: Analysis): Report {
+  const partial = `${tally(findings.filter(isProblem))} for ${subject}${checkedScope(snapshot)}.`;
+  return { object: refOf(object), summary: snapshot.isIncomplete ? partial : summary, findings, ...gapsOf(snapshot) };
+}
+
+function gapsOf({ skipped, isIncomplete }: Snapshot): Pick<Report, 'skipped' | 'incomplete'> {
+  return { skipped: [...skipped], ...(isIncomplete && { incomplete: true }) };
 }
 
 /** Adds the report on a user's namespace to the little that the user may see of the whole cluster. */
@@ -150,17 +162,14 @@ function withOwnNamespace(cluster: Report, own: Report, namespace: string): Repo
   const findings = group([...cluster.findings, ...own.findings]);
   const scope = cluster.findings.length === 0 ? `namespace ${namespace}` : 'the resources that you may read';
   const others = `namespaces other than ${namespace}, because you may not list the pods of all; choose one with "flotilla why -n NAMESPACE"`;
-  return { ...cluster, summary: `${tally(findings)} in ${scope}.`, findings, skipped: [others, ...own.skipped] };
+  const report = { ...cluster, summary: `${tally(findings)} in ${scope}.`, findings, skipped: [others, ...own.skipped] };
+  return own.incomplete ? { ...report, summary: `${tally(findings)} in what could be checked.`, incomplete: true } : report;
 }
 
 /** @returns undefined if everything was checked */
 function checkedScope({ isIncomplete, skipped }: Snapshot): string | undefined {
   if (isIncomplete) return ' in what could be checked';
   return skipped.size > 0 ? ' in the resources that you may read' : undefined;
-}
-
-function tally(findings: readonly Finding[]): string {
-  return `${findings.length === 0 ? 'No problems' : count(findings.length, 'problem')} found`;
 }
 
 /**
@@ -200,7 +209,7 @@ async function clusterReport(
   const askedScope = namespace === undefined ? '' : ` in namespace ${namespace}`;
   const remarks = await snapshot.settle(remark);
   const summary = [`${tally(findings)}${checkedScope(snapshot) ?? askedScope}.`, ...remarks].join(' ');
-  return { summary, findings, ...warnings, skipped: [...snapshot.skipped] };
+  return { summary, findings, ...warnings, ...gapsOf(snapshot) };
 }
 
 /**
@@ -216,5 +225,5 @@ export async function diagnoseConnection(
   const pod = { ...from, apiVersion: 'v1', kind: 'Pod' } as const;
   const snapshot = new Snapshot(client, options);
   const analysis = await snapshot.settle((view) => analyseConnection(view, pod, to));
-  return { object: refOf(pod), ...analysis, skipped: [...snapshot.skipped] };
+  return reportOn(snapshot, pod, `the connection from pod ${pod.metadata.name} to Service ${to.name}`, analysis);
 }

@@ -106,6 +106,11 @@ export class Snapshot implements View {
     return this.failures.length > 0;
   }
 
+  /** Whether any list has arrived. The empty one of a kind that is not installed does not count, since it needs no store. */
+  get hasResponse(): boolean {
+    return this.#hasResponse;
+  }
+
   /** @throws StatusError or ConnectionError if the API server fails */
   async settle<R>(analyse: (view: View) => R): Promise<R> {
     if (this.#options.isPartialUseful) return this.#settleInTime(analyse);

@@ -98,3 +98,8 @@ function editDistance(a: string, b: string): number {
   }
   return row.at(-1) ?? 0;
 }
+
+/** The start of a report's summary. */
+export function tally(findings: readonly unknown[]): string {
+  return `${findings.length === 0 ? 'No problems' : count(findings.length, 'problem')} found`;
+}

@@ -44,11 +44,6 @@ const apiAddon: Addon = {
 
 export const addons: readonly Addon[] = [gatewayAddon, dnsAddon, metricsAddon, apiAddon];
 
-/** Whether the gateway has created this Service for a Gateway, and copies its own endpoints to it. */
-export function isServiceOfGateway({ metadata }: Persisted): boolean {
-  return metadata.labels?.['flotilla.local/gateway-uid'] !== undefined;
-}
-
 /** @returns undefined for a user's Service, also for one whose pods replace an add-on */
 export function addonOf({ metadata, spec }: Persisted<Service>): Addon | undefined {
   if (Object.keys(spec.selector ?? {}).length > 0) return undefined;

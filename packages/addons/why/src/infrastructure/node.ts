@@ -28,13 +28,7 @@ const pressures: Readonly<Record<string, string>> = {
 
 export function analyseNode(view: View, node: Persisted<Node>): Analysis {
   const { name } = node.metadata;
-  const down = nodeDown(view, node);
-  const findings = Object.entries(pressures).flatMap(([reason, fix]) => {
-    const condition = conditionOf(node, reason, 'True');
-    return condition === undefined
-      ? []
-      : finding(node, { reason, cause: `Node ${name} has ${reason}`, evidence: [condition.message], fix });
-  });
+  const findings = pressureProblems(node);
   if (node.spec?.unschedulable === true) {
     const cause = `Node ${name} is cordoned and accepts no new pods`;
     findings.push(finding(node, { reason: 'NodeCordoned', cause, ...cordonAdvice(node) }));
@@ -42,7 +36,7 @@ export function analyseNode(view: View, node: Persisted<Node>): Analysis {
   return {
     summary: `Node ${name} is ${conditionOf(node, 'Ready', 'True') ? 'Ready' : 'NotReady'}.`,
     findings: [
-      ...down,
+      ...nodeDown(view, node),
       ...probeProblems(view, node),
       ...oversizedClaimsOn(view, node),
       ...diskFull(view, node),
@@ -53,6 +47,20 @@ export function analyseNode(view: View, node: Persisted<Node>): Analysis {
       ...findings,
     ],
   };
+}
+
+/** The faults that can lose a node's traffic. Unlike `analyseNode`, it sends no request to a healthy node. */
+export function trafficFaults(view: View, node: Persisted<Node>): readonly Finding[] {
+  return [...nodeDown(view, node), ...probeProblems(view, node), ...tunnelDown(view, node), ...pressureProblems(node)];
+}
+
+function pressureProblems(node: Persisted<Node>): Finding[] {
+  return Object.entries(pressures).flatMap(([reason, fix]) => {
+    const condition = conditionOf(node, reason, 'True');
+    return condition === undefined
+      ? []
+      : finding(node, { reason, cause: `Node ${node.metadata.name} has ${reason}`, evidence: [condition.message], fix });
+  });
 }
 
 function tunnelDown(view: View, node: Persisted<Node>): readonly Finding[] {

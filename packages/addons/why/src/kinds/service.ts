@@ -11,9 +11,9 @@ import {
   type Service,
   type ServicePort,
 } from '@flotilla/api';
-import { nodeLoadBalancer } from '@flotilla/client';
+import { isGatewayService, nodeLoadBalancer } from '@flotilla/client';
 import { type Analysis, asNormal, attributeTo, type Finding, finding, refKey, refOf } from '../finding.ts';
-import { addonOf, addonOutage, dnsAddon, gatewayAddon, isServiceOfGateway } from '../infrastructure/addons.ts';
+import { addonOf, addonOutage, dnsAddon, gatewayAddon } from '../infrastructure/addons.ts';
 import { readyAddresses } from '../infrastructure/endpoints.ts';
 import { controllerGraceSeconds } from '../limits.ts';
 import { loopbackPort } from '../pods/loopback.ts';
@@ -82,7 +82,7 @@ export function backendProblems(view: View, service: Persisted<Service>, ports: 
   if (service.spec.type === 'ExternalName') return [];
   if (!hasSelector(service)) {
     if ((service.spec.ports ?? []).length === 0 || manualEndpoints(view, service) !== 0) return [];
-    const addon = isServiceOfGateway(service) ? gatewayAddon : addonOf(service);
+    const addon = isGatewayService(service) ? gatewayAddon : addonOf(service);
     if (addon !== undefined) {
       const outage = addonOutage(service, addon);
       const isStarting = addon !== dnsAddon && isRecent(view, service.metadata.creationTimestamp);

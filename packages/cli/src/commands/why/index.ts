@@ -1,5 +1,5 @@
 import { hasReason, type Persisted, resourceTypes } from '@flotilla/api';
-import { within } from '@flotilla/base';
+import { errorMessage, within } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { openCluster, StateDir } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
@@ -29,8 +29,8 @@ type Flags = KubeconfigFlags & {
 };
 
 const partial = { isPartialUseful: true } as const;
-/** How long to wait for the check that a namespace exists. */
-const namespaceCheckMs = 5_000;
+/** How long to wait for the check that a namespace exists: as long as the report waits for its own requests. */
+const namespaceCheckMs = 25_000;
 
 export const why = defineCommand<Flags>({
   name: 'why',
@@ -87,7 +87,7 @@ export const why = defineCommand<Flags>({
           ? JSON.stringify(isWholeCluster ? { ...report, warnings } : report, undefined, 2)
           : text.join('\n'),
       );
-      return report.checkedNothing === true ? 1 : 0;
+      return report.checkedNothing === true || report.incomplete === true ? 1 : 0;
     } finally {
       if (flags.output === 'text') for (const line of renderWarnings(warnings)) console.error(line);
       await client?.close();
@@ -118,15 +118,26 @@ async function reportOn(client: ApiClient, object: string | undefined, flags: Fl
 }
 
 async function reportOnCluster(client: ApiClient, namespace: string | undefined): Promise<Report> {
-  // Check that the namespace exists, so that a typo is not reported as healthy. Ignore other errors, because
-  // the user may still be able to read the objects in it.
-  if (namespace !== undefined) {
-    const read = (signal: AbortSignal) => client.resource(resourceTypes.namespaces).get(namespace, { signal });
-    await within(client.clock, namespaceCheckMs, read).catch((error: unknown) => {
-      if (hasReason(error, 'NotFound')) throw error;
-    });
+  const [gap, report] = await Promise.all([
+    namespace === undefined ? undefined : checkNamespace(client, namespace),
+    diagnoseCluster(client, { ...partial, namespace }),
+  ]);
+  return gap === undefined ? report : { ...report, skipped: [...report.skipped, gap], incomplete: true };
+}
+
+/**
+ * Keeps a typo from being reported as healthy. A user who may not read the namespace may still read the objects in it.
+ * @returns what could not be checked, if the request failed
+ */
+async function checkNamespace(client: ApiClient, namespace: string): Promise<string | undefined> {
+  const read = (signal: AbortSignal) => client.resource(resourceTypes.namespaces).get(namespace, { signal });
+  try {
+    await within(client.clock, namespaceCheckMs, read, 'the API did not respond in time');
+    return undefined;
+  } catch (error) {
+    if (hasReason(error, 'NotFound')) throw error;
+    return hasReason(error, 'Forbidden') ? undefined : `whether namespace ${namespace} exists: ${errorMessage(error)}`;
   }
-  return diagnoseCluster(client, { ...partial, namespace });
 }
 
 async function reportOnApplication(client: ApiClient, namespace: string, name: string): Promise<Report> {

@@ -12,7 +12,7 @@ const apiTimeoutMs = 5_000;
 
 /**
  * Diagnoses the state directory's cluster, including what only its supervisor knows. That part works without the API.
- * @param isWholeCluster otherwise a host's problems are added only if they explain a finding, or if the API does not respond
+ * @param isWholeCluster otherwise a host's problems are added only if they explain a finding, or if the API fails
  */
 export async function reportWithHosts(
   client: ApiClient,
@@ -32,8 +32,7 @@ export async function reportWithHosts(
   try {
     if (isWholeCluster) return withHostProblems(await checkingOwnMember(state, ifResponding()), hosts);
     const report = await ifResponding();
-    const findings = withHostProblems(report, hosts).findings.filter(({ id }) => report.findings.some((own) => own.id === id));
-    return { ...report, findings };
+    return withHostProblems(report, hosts, report.incomplete === true);
   } catch (error) {
     if (isUsersMistake(error)) throw error;
     const skipped = [`the cluster's objects, because the API does not respond: ${errorMessage(error)}`];

@@ -2,7 +2,15 @@
 
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { encodeTraffic, isReady, type ObjectMeta, releaseRecordLabel, resourceTypes, siteTraffic } from '@flotilla/api';
+import {
+  encodeTraffic,
+  gatewayControllerName,
+  isReady,
+  type ObjectMeta,
+  releaseRecordLabel,
+  resourceTypes,
+  siteTraffic,
+} from '@flotilla/api';
 import { eventually, fileRequires } from '@flotilla/testing';
 import { chromium, SimulatedVisitor } from '../harness/simulated-dashboard.ts';
 
@@ -29,7 +37,7 @@ function createSite(user: SimulatedVisitor, selector?: object): Promise<void> {
     endpoints: [{ addresses: ['192.0.2.1'] }],
   };
   return user.apply(
-    { apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', metadata, spec: { defaultBackend } },
+    { apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', metadata, spec: { ingressClassName: user.namespace, defaultBackend } },
     { apiVersion: 'v1', kind: 'Service', metadata, spec: { selector, ports: [{ port: 80 }] } },
     ...(selector === undefined ? [slice] : []),
   );
@@ -137,7 +145,7 @@ test('a restored revision is blamed with its time, and not the good release befo
 test("an application's page warns of the last requests, eight minutes after they failed", async () => {
   const user = await SimulatedVisitor.signedIn('quiet');
   await createSite(user);
-  await reportErrors(user, [-480], []);
+  await reportErrors(user, [-480], ['192.0.2.1']);
   await user.open('/applications/quiet/shop');
   await user.sees('Ingress web answered 50 % of its last requests with a server error');
   assert.equal(await user.page.getByText('No problems found').count(), 0);
@@ -146,6 +154,10 @@ test("an application's page warns of the last requests, eight minutes after they
 
 test("a stopped gateway is the cause on an Ingress's page, and the overview names the site", async () => {
   const user = await SimulatedVisitor.signedIn('unserved');
+  await using _class = await create(user, '/apis/networking.k8s.io/v1/ingressclasses', {
+    metadata: { name: user.namespace },
+    spec: { controller: gatewayControllerName },
+  });
   await createSite(user);
   await using _node = await createNode(user, 'edge', { type: 'ProcessProblem', status: 'True', message: 'gateway-1 is stopped' });
   await using _service = await create(user, '/api/v1/namespaces/kube-system/services', {
