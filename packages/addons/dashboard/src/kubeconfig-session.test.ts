@@ -16,14 +16,17 @@ import { eventually, freePort } from '@flotilla/testing';
 import { WebSocket } from 'ws';
 import { privateOrigin } from './link-policy.ts';
 import { daemon } from './main.ts';
+import { PodPages } from './pod-pages/pod-pages.ts';
 
 const owner = 'Bearer owner';
 
 /** A dashboard whose kubeconfig has the token `owner`, before an API that accepts only that token. */
-async function startDashboard(t: TestContext, flags: object = {}) {
+async function startDashboard(t: TestContext, flags: object = { signInLink: true }) {
   const state = { codes: [] as string[], seen: [] as IncomingHttpHeaders[], accepted: owner, aheadMs: 0 };
+  const [notes, sockets, timers] = [[] as string[], new Set<unknown>(), new Set<() => void>()];
   t.mock.method(console, 'log', (text: string) => state.codes.push(/\/login\/(\S+)$/.exec(text)?.[1] ?? text));
-  const api = createServer(({ headers, url = '' }, response) => {
+  const api = createServer(({ headers, url = '', socket }, response) => {
+    sockets.add(socket);
     state.seen.push(headers);
     const forbidden = url.includes('/secrets/') ? statusErrors.forbidden(undefined, '', 'no role') : undefined;
     const status = (headers.authorization === state.accepted ? forbidden : statusErrors.unauthorized())?.status;
@@ -33,16 +36,31 @@ async function startDashboard(t: TestContext, flags: object = {}) {
 
   const directory = mkdtempDisposableSync(join(tmpdir(), 'flotilla-dashboard-'));
   const kubeconfig = join(directory.path, 'kubeconfig');
-  const entries = {
-    clusters: [{ name: 'a', cluster: { server: `http://127.0.0.1:${(api.address() as AddressInfo).port}` } }],
-    users: [{ name: 'a', user: { token: 'owner', as: 'ada' } }],
-    contexts: [{ name: 'a', context: { cluster: 'a', user: 'a' } }],
+  const writeKubeconfig = (current: string, token: string) => {
+    const entries = {
+      clusters: [{ name: 'a', cluster: { server: `http://127.0.0.1:${(api.address() as AddressInfo).port}` } }],
+      users: [
+        { name: 'a', user: { token, as: 'ada' } },
+        { name: 'b', user: { token: 'other' } },
+      ],
+      contexts: ['a', 'b'].map((name) => ({ name, context: { cluster: 'a', user: name } })),
+    };
+    writeFileSync(kubeconfig, JSON.stringify({ apiVersion: 'v1', kind: 'Config', 'current-context': current, ...entries }));
   };
-  writeFileSync(kubeconfig, JSON.stringify({ apiVersion: 'v1', kind: 'Config', 'current-context': 'a', ...entries }));
+  writeKubeconfig('a', 'owner');
 
   const [port, stop] = [await freePort(), new AbortController()];
-  const clock = Object.assign(Object.create(testClock), { wallMs: () => Date.now() + state.aheadMs });
-  const context = { name: 'dashboard', clock, random: testRandom, log: silentLogger, metrics: createMetrics() };
+  const clock = {
+    ...testClock,
+    wallMs: () => Date.now() + state.aheadMs,
+    after(delayMs: number, run: () => void) {
+      if (delayMs !== 60_000) return testClock.after(delayMs, run);
+      timers.add(run);
+      return () => void timers.delete(run);
+    },
+  };
+  const log = Object.assign(Object.create(silentLogger), { info: (_: object, text: string) => notes.push(text) });
+  const context = { name: 'dashboard', clock, random: testRandom, log, metrics: createMetrics() };
   const options = { kubeconfig, bindAddress: '127.0.0.1', port, storeMetricsUrls: [], ...flags };
   const running = daemon.run(options as never, { ...context, signal: stop.signal });
   t.after(async () => {
@@ -56,6 +74,12 @@ async function startDashboard(t: TestContext, flags: object = {}) {
   await eventually('it responds', async () => (await fetch(`${url}/healthz`)).ok);
   const post = (code = state.codes.at(-1)) => fetch(`${url}/sign-in`, { method: 'POST', body: JSON.stringify({ code }) });
   return Object.assign(state, {
+    notes,
+    sockets,
+    writeKubeconfig,
+    passMinute() {
+      for (const run of [...timers]) if (timers.delete(run)) run();
+    },
     post,
     signIn: async () => ((await (await post()).json()) as { readonly token: string }).token,
     async statusOf(path: string, token?: string, { headers = {}, method = 'GET' } = {}): Promise<number> {
@@ -126,11 +150,49 @@ test("a link is not used up while the cluster refuses the kubeconfig's credentia
   assert.equal((await dashboard.post()).status, 200);
 });
 
-test('a supervised dashboard prints no link, and neither does one that is told not to', async (t) => {
-  for (const flags of [{ supervisorSocket: '/unused' }, { signInLink: false }]) {
-    const { codes, post } = await startDashboard(t, flags);
+test("a session's pod pages end when it expires, without any request", async (t) => {
+  const dashboard = await startDashboard(t);
+  await dashboard.signIn();
+  const { mock } = t.mock.method(PodPages.prototype, 'endOf');
+  dashboard.passMinute();
+  assert.deepEqual([mock.callCount(), dashboard.codes.length], [0, 1]);
+  dashboard.aheadMs = 12 * 3_600_000;
+  dashboard.passMinute();
+  assert.deepEqual([mock.callCount(), dashboard.codes.length], [1, 2]);
+});
+
+test('after a 401, the session gets the new credentials of its own context, and not those of the current one', async (t) => {
+  const dashboard = await startDashboard(t);
+  const token = await dashboard.signIn();
+  dashboard.writeKubeconfig('b', 'renewed');
+  dashboard.accepted = 'Bearer renewed';
+  assert.deepEqual([await dashboard.statusOf('/k8s/api', token), await dashboard.statusOf('/k8s/api', token)], [401, 200]);
+});
+
+test("the session's requests share a connection, which no other user gets", async (t) => {
+  const { signIn, statusOf, sockets } = await startDashboard(t);
+  const token = await signIn();
+  sockets.clear();
+  for (let count = 0; count < 3; count++) await statusOf('/k8s/api', token);
+  assert.equal(sockets.size, 1);
+  await statusOf('/k8s/api', 'stranger');
+  assert.equal(sockets.size, 2);
+});
+
+test('a link is printed on a terminal, and never under a supervisor; the log says why there is none', async (t) => {
+  const { isTTY } = process.stdout;
+  t.after(() => Object.assign(process.stdout, { isTTY }));
+  const cases = [
+    [false, {}, /no sign-in link .* not a terminal/],
+    [true, { supervisorSocket: '/unused', signInLink: true }, /no sign-in link .* supervisor/],
+  ] as const;
+  for (const [isTerminal, flags, reason] of cases) {
+    process.stdout.isTTY = isTerminal;
+    const { codes, post, notes } = await startDashboard(t, flags);
     assert.deepEqual([codes, (await post('')).status], [[], 401]);
+    assert.match(notes.join(), reason);
   }
+  assert.equal((await startDashboard(t, {})).codes.length, 1);
 });
 
 test('a link needs loopback or TLS', () => {

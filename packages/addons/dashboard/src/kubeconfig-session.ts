@@ -1,9 +1,12 @@
 import { randomBytes, timingSafeEqual } from 'node:crypto';
 import { hasReason, statusErrors } from '@flotilla/api';
+import type { Cancel } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 
 /** How long a link works, and then its session. */
 const lifetimeMs = 12 * 3_600_000;
+/** Timers stand still while a workstation sleeps, so one timer for the whole lifetime could be days late. */
+const expiryCheckMs = 60_000;
 /** Tells a token of this or an earlier run from one that an API server must check. */
 const tokenPrefix = 'flotilla-dashboard.';
 
@@ -20,18 +23,23 @@ interface Grant {
  */
 export class KubeconfigSession {
   readonly #client: ApiClient;
+  readonly #onEnd: () => void;
+  #cancelCheck: Cancel = () => {};
   #printCode: (code: string) => void = () => {};
   /** Nothing is granted until `offer` is called. */
   #grant: Grant | undefined;
 
-  constructor(client: ApiClient) {
+  /** @param onEnd closes what a session has opened with the client */
+  constructor(client: ApiClient, onEnd: () => void) {
     this.#client = client;
+    this.#onEnd = onEnd;
   }
 
   /** @param printCode gets the code of the first link, and another whenever a link or its session has ended */
   offer(printCode: (code: string) => void): void {
     this.#printCode = printCode;
     this.#renew();
+    this.#watchExpiry();
   }
 
   /**
@@ -63,15 +71,29 @@ export class KubeconfigSession {
     if (this.#holds('token', token)) this.#renew();
   }
 
+  close(): void {
+    this.#cancelCheck();
+  }
+
+  #watchExpiry(): void {
+    this.#renewIfExpired();
+    this.#cancelCheck = this.#client.clock.after(expiryCheckMs, () => this.#watchExpiry());
+  }
+
+  #renewIfExpired(): void {
+    if (this.#grant !== undefined && this.#grant.untilMs <= this.#client.clock.wallMs()) this.#renew();
+  }
+
   #holds(kind: Grant['kind'], secret: string): boolean {
+    this.#renewIfExpired();
     if (this.#grant === undefined) return false;
-    if (this.#grant.untilMs <= this.#client.clock.wallMs()) this.#renew();
 
     const [given, expected] = [Buffer.from(secret), Buffer.from(this.#grant.secret)];
     return this.#grant.kind === kind && given.length === expected.length && timingSafeEqual(given, expected);
   }
 
   #renew(): void {
+    this.#onEnd();
     this.#printCode(this.#issue('code', ''));
   }
 

@@ -1,20 +1,20 @@
-import { X509Certificate } from 'node:crypto';
-import { fstatSync } from 'node:fs';
 import { isInCidr, joinHostPort } from '@flotilla/base';
-import type { ConnectionConfig } from '@flotilla/client';
 
 interface Listener {
   readonly bindAddress: string;
   readonly tlsCertFile?: string;
 }
 
-/** Whether Flotilla's supervisor or systemd runs the dashboard. Its output is then a log, which others may read. */
-export function isSupervised({ cert }: ConnectionConfig, supervisorSocket: string | undefined): boolean {
-  const isComponent = cert !== undefined && /^CN=system:flotilla-dashboard$/m.test(new X509Certificate(cert).subject);
-  const { dev, ino } = fstatSync(1, { bigint: true });
-  // stdout is the journal only if its device and inode match; see systemd.exec(5)
-  const logsToJournal = process.env['JOURNAL_STREAM'] === `${dev}:${ino}`;
-  return isComponent || supervisorSocket !== undefined || logsToJournal;
+interface Output {
+  readonly signInLink?: boolean;
+  readonly supervisorSocket?: string;
+}
+
+/** @returns why no link may be printed, if so. Output that is no terminal is usually a log, which others may read. */
+export function reasonAgainstLink({ signInLink, supervisorSocket }: Output): string | undefined {
+  if (supervisorSocket !== undefined) return 'a supervisor runs the dashboard; get one with "flotilla sign-in"';
+  if (signInLink === true || process.stdout.isTTY) return undefined;
+  return 'standard output is not a terminal; get one with "flotilla sign-in", or pass --sign-in-link if only you can read the output';
 }
 
 /** @returns where a browser reaches the dashboard, or undefined if its session would cross a network in plain text */

@@ -4,7 +4,7 @@ import { defineDaemon, integerFlag, listFlag, reloadingTls, requiredFlag } from 
 import { checkoutRoot } from '@flotilla/system';
 import { ApiClients } from './api-clients.ts';
 import { KubeconfigSession } from './kubeconfig-session.ts';
-import { isSupervised, privateOrigin } from './link-policy.ts';
+import { privateOrigin, reasonAgainstLink } from './link-policy.ts';
 import { PageFiles } from './page-files.ts';
 import { PodPages } from './pod-pages/pod-pages.ts';
 import { serveDashboard } from './server.ts';
@@ -34,7 +34,7 @@ export const daemon = defineDaemon<Options>({
   options(command) {
     command
       .option('--kubeconfig <file>', 'kubeconfig for the API server; only the session of the printed link acts as its user')
-      .option('--no-sign-in-link', 'print no link, for a dashboard whose output others can read')
+      .option('--sign-in-link', 'print the link even if standard output is not a terminal; whoever reads it can sign in')
       .option('--bind-address <ip>', 'IP address to listen on', '127.0.0.1')
       .option('--cluster-name <name>', "the name that the dashboard shows (default: the API server's host)")
       .option('--supervisor-socket <path>', "control socket of a local cluster's supervisor, for the fault lab")
@@ -45,16 +45,18 @@ export const daemon = defineDaemon<Options>({
   },
   async run(options, { clock, random, log, signal }) {
     const path = requiredFlag('kubeconfig', options.kubeconfig);
-    const loaded = await loadKubeconfig(path);
-    const offersLink = options.signInLink !== false && !isSupervised(loaded, options.supervisorSocket);
-    // A workstation may be behind a proxy.
-    const connection = offersLink ? await loadKubeconfig(path, { usesProxyVariables: true }) : loaded;
+    const noLinkReason = reasonAgainstLink(options);
+    // A workstation may be behind a proxy, and its owner may switch to another context while a session lasts.
+    const connection = await loadKubeconfig(
+      path,
+      noLinkReason === undefined ? { usesProxyVariables: true, pinsContext: true } : {},
+    );
     const clientOptions = { clock, random, log, userAgent: 'flotilla-dashboard' };
     const client = new ApiClient({ ...clientOptions, connection });
-    const session = new KubeconfigSession(client);
+    const podPages = new PodPages(clock);
+    const session = new KubeconfigSession(client, () => podPages.endOf(client));
     const upstream = new Upstream(connection, session);
     const clients = new ApiClients(upstream, session, clientOptions);
-    const podPages = new PodPages(clock);
     const { tlsCertFile: cert, tlsPrivateKeyFile: key } = options;
     const close = await serveDashboard({
       address: options.bindAddress,
@@ -71,7 +73,7 @@ export const daemon = defineDaemon<Options>({
       storeUrls: options.storeMetricsUrls,
       supervisorSocket: options.supervisorSocket,
       onListening(port) {
-        if (!offersLink) return;
+        if (noLinkReason !== undefined) return log.info({}, `no sign-in link is printed, because ${noLinkReason}`);
         const origin = privateOrigin(options, port);
         if (origin === undefined) return log.warn({}, plainHttpText);
         // biome-ignore lint/suspicious/noConsole: the link is for the user, and must stay out of the log
@@ -79,6 +81,7 @@ export const daemon = defineDaemon<Options>({
       },
     });
     if (!signal.aborted) await new Promise((resolve) => signal.addEventListener('abort', resolve, { once: true }));
+    session.close();
     podPages.close();
     await Promise.all([close(), client.close(), clients.close()]);
   },

@@ -76,9 +76,11 @@ function userRoutes(
   app.addHook('onRequest', async (request) => request.setDecorator('user', clients.of(tokenOf(request))));
   const user = (request: FastifyRequest) => request.getDecorator<ApiClient>('user');
 
-  app.post<{ Body: PortTarget }>('/pod-pages', { schema: { body: portTargetSchema } }, async (request) =>
-    podPages.open(user(request), await findPodPort(user(request), request.body)),
-  );
+  app.post<{ Body: PortTarget }>('/pod-pages', { schema: { body: portTargetSchema } }, async (request) => {
+    const target = await findPodPort(user(request), request.body);
+    // The link's session may have ended meanwhile, which `of` refuses.
+    return podPages.open(clients.of(tokenOf(request)), target);
+  });
   app.post('/sign-out', async (request) => {
     podPages.endOf(user(request));
     session.end(tokenOf(request));

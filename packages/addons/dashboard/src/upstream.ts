@@ -3,7 +3,7 @@ import { request as tlsRequest } from 'node:https';
 import { urlHost } from '@flotilla/base';
 import { type ConnectionConfig, dialOptionsOf } from '@flotilla/client';
 import { endToEndHeaders } from '@flotilla/http';
-import { nodeAgent } from '@flotilla/http/dial';
+import { type DialOptions, nodeAgent } from '@flotilla/http/dial';
 import type { KubeconfigSession } from './kubeconfig-session.ts';
 
 /** Request headers that concern only the dashboard, and are not forwarded. */
@@ -34,8 +34,9 @@ export function bearerOf({ authorization = '' }: IncomingHttpHeaders): string | 
  */
 export class Upstream {
   readonly #connection: ConnectionConfig;
-  /** One per server. */
-  readonly #agents: readonly Agent[];
+  readonly #dialOptions: DialOptions;
+  /** One per server. A connection with the kubeconfig's client certificate must serve no other user. */
+  readonly #agents = new WeakMap<DialOptions, readonly Agent[]>();
   readonly #session: KubeconfigSession;
   #server = 0;
 
@@ -48,8 +49,7 @@ export class Upstream {
       ...(insecureSkipTlsVerify !== undefined && { insecureSkipTlsVerify }),
       ...(proxyUrl !== undefined && { proxyUrl }),
     };
-    const options = dialOptionsOf(this.#connection);
-    this.#agents = servers.map((server) => nodeAgent(new URL(server), options, { keepAlive: true, timeout: idleConnectionMs }));
+    this.#dialOptions = dialOptionsOf(this.#connection);
   }
 
   /** The connection settings for a client that authenticates with a user's token. */
@@ -65,23 +65,26 @@ export class Upstream {
     const transport = this.#session.clientOf(bearerOf(headers) ?? '')?.transport;
     await transport?.refresh();
 
-    const { servers } = this.#connection;
+    const { servers } = transport?.connection ?? this.#connection;
     const index = this.#server % servers.length;
     const server = new URL(servers[index] ?? '');
     const { path, asTable } = apiPathOf(url) ?? { path: '/', asTable: false };
     const defaultPort = server.protocol === 'https:' ? 443 : 80;
-    const own = transport?.upgradeOptions(server.href);
+    const agents = this.#agents.getOrInsertComputed(transport?.dialOptions ?? this.#dialOptions, (dialOptions) =>
+      servers.map((one) => nodeAgent(new URL(one), dialOptions, { keepAlive: true, timeout: idleConnectionMs })),
+    );
+    const own = transport?.identity();
     // A kubeconfig may limit its user by impersonation, which the browser must not change.
     const isReplaced = (name: string) => own !== undefined && (name === 'authorization' || name.startsWith('impersonate-'));
     const options = {
-      agent: own?.agent ?? this.#agents[index],
+      agent: agents[index],
       host: urlHost(server),
       port: server.port === '' ? defaultPort : server.port,
       method,
       path,
       headers: {
         ...endToEndHeaders(headers, (name) => ownHeaders.includes(name) || isReplaced(name)),
-        ...own?.headers,
+        ...own,
         host: server.host,
         ...(asTable && { accept: tableType }),
       },
@@ -90,6 +93,9 @@ export class Upstream {
     // The next request tries another API server, if there are several.
     request.once('error', () => {
       this.#server += 1;
+    });
+    request.once('response', ({ statusCode }) => {
+      if (statusCode === 401) transport?.unauthorized();
     });
     return request;
   }

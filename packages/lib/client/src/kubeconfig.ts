@@ -42,6 +42,8 @@ export interface ConnectionConfig {
 interface KubeconfigOptions {
   /** Overrides `current-context`. */
   readonly context?: string;
+  /** Keeps the context when the file is reloaded, even if `current-context` has changed. */
+  readonly pinsContext?: boolean;
   /** Overrides the servers in the file. */
   readonly servers?: readonly string[];
   /** Omits the user's credentials, for a caller that sets the Authorization header itself. */
@@ -86,14 +88,14 @@ export async function loadKubeconfig(path: string, options: KubeconfigOptions = 
     throw new KubeconfigError(`${path} is not a kubeconfig: ${errorMessage(error)}`);
   }
 
-  const { context, anonymous = false, adjust, ...overrides } = options;
+  const { context = config['current-context'], pinsContext, anonymous = false, adjust, ...overrides } = options;
   let found: ConnectionConfig;
   try {
     found = await connectionOf(new ConfigNode(config), dirname(path), context, anonymous);
   } catch (error) {
     throw new KubeconfigError(`kubeconfig ${path}: ${errorMessage(error)}`);
   }
-  const connection = { ...found, ...overrides, source: { path, ...options } };
+  const connection = { ...found, ...overrides, source: { path, ...options, ...(pinsContext && context && { context }) } };
   return adjust?.(connection) ?? connection;
 }
 

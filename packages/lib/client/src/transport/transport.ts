@@ -107,6 +107,11 @@ export class Transport {
     return this.#connection;
   }
 
+  /** For connections of a caller's own. The object is replaced whenever the servers or the credentials change. */
+  get dialOptions(): DialOptions {
+    return this.#dialOptions;
+  }
+
   /** Reports a 401 response, so that the next request reloads the kubeconfig and runs the credential plugin again. */
   unauthorized(credential = this.#credential): void {
     this.#readAtMs = Number.NEGATIVE_INFINITY;

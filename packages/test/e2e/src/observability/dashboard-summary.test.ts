@@ -189,7 +189,7 @@ test('signing out while offline shows the sign-in form in every tab, and the nex
 
 test("on a workstation, the printed link signs in with the kubeconfig's certificate, and lists are live", async (t) => {
   const user = await visitor(t, 'workstation');
-  const args = [flotillaBundle, 'dashboard', `--kubeconfig=${user.dashboard.kubeconfig}`, '--port=0'];
+  const args = [flotillaBundle, 'dashboard', `--kubeconfig=${user.dashboard.kubeconfig}`, '--port=0', '--sign-in-link'];
   const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
   t.after(() => child.kill() && once(child, 'exit'));
   const links: string[] = [];

@@ -96,7 +96,7 @@ test('the dashboard runs on a workstation, and requires its link', async () => {
   const command = docsBlock('packages/docs/try/dashboard.md', 'flotilla dashboard').replace(/ *#.*/s, '');
   const nodes = 'curl -sS http://127.0.0.1:8480/k8s/api/v1/nodes';
   const script = [
-    `${command.replace('flotilla', './scripts/flotilla')} </dev/null >dashboard.log 2>&1 &`,
+    `${command.replace('flotilla', './scripts/flotilla')} --sign-in-link </dev/null >dashboard.log 2>&1 &`,
     'trap "kill $!" EXIT',
     'for _ in $(seq 60); do grep -q /login/ dashboard.log && break; sleep 1; done',
     nodes,
