@@ -10,7 +10,13 @@ import { eventually } from '@flotilla/testing';
 import fastify from 'fastify';
 import { jsonRoutes, type RouteDeps } from './routes.ts';
 
-for (const path of ['/findings', '/findings/core/v1/pods/default/web', '/history/changes?at=1'])
+for (const path of [
+  '/findings',
+  '/findings/core/v1/pods/default/web',
+  '/history/changes?at=1',
+  '/application-list',
+  '/application-report?namespace=default&name=shop',
+])
   test(`${path} aborts its API requests when the caller leaves`, async (t) => {
     let held = 0;
     const api = createServer((request, response) => {

@@ -16,6 +16,7 @@ import {
   type Live,
   type Located,
   lastGood,
+  lastingWorkloadsOf,
   markFor,
   markOf,
   namesOf,
@@ -286,6 +287,9 @@ async function planChange(session: Locked, found: Survey, images: ImagePlan, opt
   const hasNewSource = Object.entries(images.sources).some(([reference, source]) => newest?.imageSources[reference] !== source);
   const remotes = isWhole ? options.repository?.remotes : undefined;
   const hasMoved = options.hasNewRepository === true && !equalJson(remotes, newest?.remotes);
+  // Without a new record, a workload that was deleted by hand and has left the files would count as missing for ever.
+  const known = [...plan.steps, ...found.skipped, ...candidates];
+  const hasLostWorkload = isWhole && lastingWorkloadsOf(good).some((workload) => findSame(known, workload) === undefined);
   return {
     history,
     steps: plan.steps,
@@ -300,7 +304,7 @@ async function planChange(session: Locked, found: Survey, images: ImagePlan, opt
     commit: options.repository?.commit,
     remotes,
     imageSources: images.sources,
-    isRecorded: differs || (history.isReadable && (newest?.result !== 'good' || hasNewSource || hasMoved)),
+    isRecorded: differs || (history.isReadable && (newest?.result !== 'good' || hasNewSource || hasMoved || hasLostWorkload)),
   };
 }
 

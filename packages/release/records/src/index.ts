@@ -15,7 +15,7 @@ export {
 } from './application.ts';
 export { findApplication, noRecordText, whereApplicationsAre } from './find-application.ts';
 export { History, listApplications } from './history.ts';
-export { type LastRelease, lastReleaseIn } from './last-release.ts';
+export { type LastRelease, lastReleaseIn, readRecordInPlace } from './last-release.ts';
 export { type ListedRelease, listReleases } from './list-releases.ts';
 export {
   annotationOf,
@@ -58,6 +58,7 @@ export {
   isPending,
   type Kept,
   lastGood,
+  lastingWorkloadsOf,
   pendingSinceMs,
   positionOf,
   type ReleaseRecord,

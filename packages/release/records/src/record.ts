@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { KubernetesObject } from '@flotilla/api';
-import type { Named } from './objects.ts';
+import { isWorkload, kindOf, type Named } from './objects.ts';
 
 /** How many of the newest records are kept, apart from the last good one. */
 const recordsKept = 10;
@@ -70,6 +70,11 @@ export function pendingSinceMs(records: readonly ReleaseRecord[]): number | unde
 
 export function lastGood(records: readonly ReleaseRecord[]): ReleaseRecord | undefined {
   return records.findLast(({ result }) => result === 'good');
+}
+
+/** Without Jobs, which may be deleted once they have ended. */
+export function lastingWorkloadsOf(record: ReleaseRecord | undefined): readonly Entry[] {
+  return record?.objects.filter((entry) => isWorkload(entry) || kindOf(entry) === 'CronJob.batch') ?? [];
 }
 
 /** A release's place in the order of versions. A rollback has that of the release to which it returned. */

@@ -61,8 +61,8 @@ export interface Volume extends ObjectRef {
   readonly sizeBytes: number | undefined;
   /** Only a user who may read a node's statistics gets it. */
   readonly usedBytes: number | undefined;
-  /** The time of the last complete backup since the claim was created, or why there is none. */
-  readonly backup: { readonly time: string } | 'none' | 'excluded' | 'unknown';
+  /** When the cluster's last complete backup ended, unless that cannot have the volume, or the claim is excluded now. */
+  readonly backup: { readonly time: string } | 'none' | 'excluded' | 'gone' | 'unknown';
 }
 
 export interface ApplicationReport {

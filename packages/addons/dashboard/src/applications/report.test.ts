@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { backupAnnotations, encodeTraffic, siteTraffic, statusErrors } from '@flotilla/api';
+import { gzipSync } from 'node:zlib';
+import { backupAnnotations, encodeTraffic, releaseRecordLabel, resourceTypes, siteTraffic, statusErrors } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { testClock } from '@flotilla/client/testing';
 import { applicationList, applicationReport } from './report.ts';
@@ -37,7 +38,7 @@ const objects: Readonly<Record<string, readonly object[]>> = {
     trafficEvent('Ingress', 'front', [0, 0, 8]),
     trafficEvent('HTTPRoute', 'api', [10]),
   ],
-  persistentvolumeclaims: [claim('old'), claim('new'), claim('cache', { [backupAnnotations.copy]: 'never' })],
+  persistentvolumeclaims: [claim('old'), claim('new'), claim('lost'), claim('cache', { [backupAnnotations.copy]: 'never' })],
   persistentvolumes: [volume('old', 1), volume('new', 3), volume('cache', 1)],
   configmaps: [
     { metadata: { namespace: 'kube-system', name: 'backup', annotations: { [backupAnnotations.lastSuccess]: backupTime } } },
@@ -87,6 +88,7 @@ test('a volume has a backup only if it is older than that, and not excluded', as
     [
       ['old', ['web'], 2 ** 30, { time: backupTime }],
       ['new', [], 2 ** 30, 'none'],
+      ['lost', [], 2 ** 30, 'gone'],
       ['cache', [], 2 ** 30, 'excluded'],
     ],
   );
@@ -102,4 +104,98 @@ test('what is hidden is not reported as absent', async () => {
   assert.deepEqual([nothing.applications, nothing.isHidden], [[], true]);
   const { applications, isHidden } = await applicationList(userWithout(/secrets/), 'site', options);
   assert.deepEqual([applications.map(({ name }) => name), isHidden], [['blog', 'shop'], false]);
+});
+
+/** An administrator of a cluster with these objects. */
+function userOf(stored: Readonly<Record<string, readonly { readonly metadata: { readonly name: string } }[]>>) {
+  const reads: string[] = [];
+  const client = {
+    clock: Object.assign(Object.create(testClock), { wallMs: () => Date.parse('2026-01-02T00:00:00Z') }),
+    transport: { server: 'https://127.0.0.1:6443' },
+    request: async ({ path }: { readonly path: string }) => ({ items: stored[path.split('/').at(-1) ?? ''] ?? [] }),
+    resource: ({ plural }: { readonly plural: string }) => ({
+      async list() {
+        reads.push(plural);
+        return { items: stored[plural] ?? [] };
+      },
+      async get(name: string) {
+        reads.push(plural);
+        return stored[plural]?.find(({ metadata }) => metadata.name === name) ?? Promise.reject(statusErrors.notFoundPath());
+      },
+    }),
+  } as unknown as ApiClient;
+  const summary = async () => (await applicationList(client, undefined, options)).applications[0];
+  return { client, reads, summary };
+}
+
+/** As 0.10 stores it. */
+function record(number: number, result: string, replicas: Readonly<Record<string, number>>, created: readonly string[] = []) {
+  const entries = Object.entries(replicas).map(([name, count]) => {
+    const content = member(name, 'shop', {
+      ...idle,
+      replicas: count,
+      template: { spec: { containers: [{ image: `app:${count}` }] } },
+    });
+    return { type: resourceTypes.deployments, namespace: 'site', name, content };
+  });
+  const lists = { images: [], answered: [], kept: [], created: created.map((name) => `Deployment.apps site/${name}`) };
+  const fields = { format: 1, origin: 'release', time: backupTime, imageSources: {}, objects: entries, ...lists };
+  const name = `flotilla-release.shop.${number}`;
+  const marks = { labels: { [releaseRecordLabel]: 'shop' }, annotations: { 'flotilla.local/release-result': result } };
+  return {
+    metadata: { namespace: 'site', name, uid: name, resourceVersion: result, ...marks },
+    data: { record: gzipSync(JSON.stringify(fields)).toString('base64'), parts: '' },
+  };
+}
+
+const web = member('web', 'shop', idle);
+
+test("an object in another namespace does not count for an application's health", async () => {
+  const failing = member('copy', 'shop', { containers: [{ name: 'main', image: 'app:1' }] });
+  const healthWith = async (namespace: string) => {
+    const pod = { ...failing, metadata: { ...failing.metadata, namespace }, status: { phase: 'Failed', reason: 'Evicted' } };
+    const { health, pods } = (await userOf({ deployments: [web], pods: [pod] }).summary()) ?? {};
+    return [health, pods?.wanted];
+  };
+  assert.deepEqual(await healthWith('staging'), ['stopped', 0]);
+  assert.deepEqual(await healthWith('site'), ['failing', 1]);
+});
+
+test('an application fails without a workload of the release that is in place', async () => {
+  const summaryWith = (...secrets: ReturnType<typeof record>[]) => userOf({ deployments: [web], secrets }).summary();
+  const good = record(1, 'good', { web: 0, worker: 0 });
+  assert.match((await summaryWith(good))?.cause ?? '', /deleted since: deployment\/worker\./);
+  assert.equal((await summaryWith(good, record(2, 'undone', { web: 0 })))?.health, 'failing');
+  for (const result of ['good', 'unfinished'])
+    assert.equal((await summaryWith(good, record(2, result, { web: 0 })))?.health, 'stopped');
+  assert.equal((await summaryWith({ ...good, data: { record: 'AAAA', parts: '' } }))?.health, 'unknown');
+});
+
+test('a release is compared with the last that succeeded, and has created only what it says', async () => {
+  for (const result of ['failed', 'unfinished']) {
+    const secrets = [
+      record(1, 'good', { web: 1, old: 0 }, ['web']),
+      record(2, result, { web: 2, old: 0 }),
+      record(3, 'good', { web: 2, old: 0 }),
+    ];
+    const { releases } = await applicationReport(userOf({ secrets }).client, shop, options);
+    assert.deepEqual(
+      releases.map(({ changes }) => changes?.map(({ action, object }) => `${action} ${object}`)),
+      [['update deployment/web'], ['update deployment/web'], ['create deployment/web', 'add deployment/old']],
+    );
+  }
+});
+
+test('a page reads the records again only when they have changed', async () => {
+  const secrets = [record(1, 'unfinished', { web: 0 })];
+  const { client, reads } = userOf({ deployments: [web], secrets });
+  const poll = async () => {
+    reads.length = 0;
+    const { releases } = await applicationReport(client, shop, options);
+    return [releases[0]?.result, reads.includes('secrets')];
+  };
+  assert.deepEqual(await poll(), ['unfinished', true]);
+  secrets[0] = record(1, 'good', { web: 0 });
+  assert.deepEqual(await poll(), ['good', true]);
+  assert.deepEqual(await poll(), ['good', false]);
 });

@@ -6,6 +6,7 @@ import {
   changesOf,
   errorShareText,
   type Members,
+  RecordCache,
   siteTypes,
   surveyApplications,
   trafficEventsIn,
@@ -20,6 +21,8 @@ interface Options {
   readonly signal: AbortSignal;
   readonly openPorts: Set<string>;
 }
+
+const releasesCache = new RecordCache<Pick<ApplicationReport, 'releases' | 'recordWarnings' | 'areRecordsHidden'>>();
 
 /** @throws StatusError */
 export async function applicationList(
@@ -45,14 +48,19 @@ export async function applicationReport(
   options: Options,
 ): Promise<ApplicationReport> {
   const { namespace } = application;
-  const history = await History.open({ client, signal: options.signal }, application);
-  const survey = (scope: string | undefined) => surveyApplications(client, { ...options, namespace: scope, quotesLogs: true });
-  const spansNamespaces = history.newest?.objects.some((entry) => (entry.namespace ?? namespace) !== namespace) === true;
-  const everywhere = spansNamespaces ? await survey(undefined) : undefined;
-  const { applications, snapshot, skipped, memoryOf } = everywhere?.isHidden === false ? everywhere : await survey(namespace);
+  const { applications, snapshot, skipped, memoryOf } = await surveyApplications(client, {
+    ...options,
+    namespace,
+    quotesLogs: true,
+  });
 
   const found = applications.find(({ summary }) => markOf(summary) === markOf(application));
-  const { workloads = [], claims = [], sites = [] } = found?.members ?? {};
+  const { workloads = [], claims = [], sites = [], records = [] } = found?.members ?? {};
+  const releases = await releasesCache.get(client, application, records, async () => {
+    const history = await History.open({ client, signal: options.signal }, application);
+    return { releases: releasesOf(history), recordWarnings: history.warnings, areRecordsHidden: !history.isReadable };
+  });
+  const spansNamespaces = found?.released.workloads.some((one) => one.namespace !== namespace);
   const details = await snapshot.settle((view) => ({
     volumes: volumesOf(view, workloads, claims),
     ...sitesOf(view, namespace, sites),
@@ -61,14 +69,10 @@ export async function applicationReport(
     nowMs: snapshot.nowMs,
     summary: found && listed(found.summary),
     findings: found?.findings ?? [],
-    skipped: everywhere?.isHidden
-      ? ['its objects in other namespaces, because you may not list all namespaces', ...skipped]
-      : skipped,
+    skipped: spansNamespaces ? ['its workloads in other namespaces', ...skipped] : skipped,
     services: workloads.map((workload) => serviceOf(workload, memoryOf)),
     ...details,
-    releases: releasesOf(history),
-    recordWarnings: history.warnings,
-    areRecordsHidden: !history.isReadable,
+    ...releases,
   };
 }
 

@@ -1,6 +1,7 @@
 import type { ApiClient } from '@flotilla/client';
 import { closeSignal } from '@flotilla/http/server';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { whileOpen } from '../while-open.ts';
 import type { Application } from './report-types.ts';
 
 const namespace = { type: 'string', pattern: '^[a-z0-9][a-z0-9-]{0,62}$' };
@@ -22,12 +23,18 @@ export function applicationRoutes(
   openPorts: Set<string>,
 ): void {
   app.get<{ Querystring: Partial<Application> }>('/application-list', schemaOf({ namespace }, []), async (request, reply) =>
-    (await reports()).applicationList(user(request), request.query.namespace, { signal: closeSignal(reply), openPorts }),
+    (await reports()).applicationList(whileOpen(user(request), reply), request.query.namespace, {
+      signal: closeSignal(reply),
+      openPorts,
+    }),
   );
   app.get<{ Querystring: Application }>(
     '/application-report',
     schemaOf({ namespace, name }, ['namespace', 'name']),
     async (request, reply) =>
-      (await reports()).applicationReport(user(request), request.query, { signal: closeSignal(reply), openPorts }),
+      (await reports()).applicationReport(whileOpen(user(request), reply), request.query, {
+        signal: closeSignal(reply),
+        openPorts,
+      }),
   );
 }

@@ -68,13 +68,14 @@ function usedBytesOf(view: View, { metadata, spec }: Claim): number | undefined 
   return node && isReady(node) ? view.disk(node)?.volumes?.find(({ name }) => name === spec.volumeName)?.usedBytes : undefined;
 }
 
-/** A complete backup has every volume that existed and was not excluded. */
+/** The cluster records only when its last complete backup ended, and not which volumes that has. */
 function backupOf(view: View, { metadata, spec }: Claim): Volume['backup'] {
   if (isExcludedFromBackups(metadata.annotations)) return 'excluded';
   if (spec.volumeName === undefined) return 'none';
 
   const volume = view.get(resourceTypes.persistentVolumes, undefined, spec.volumeName);
-  if (!volume || view.list(resourceTypes.configMaps, 'kube-system') === undefined) return 'unknown';
+  if (volume === null) return 'gone';
+  if (volume === undefined || view.list(resourceTypes.configMaps, 'kube-system') === undefined) return 'unknown';
   const time = lastCompleteBackup(view);
   const createdMs = Math.max(...[metadata, volume.metadata].map(({ creationTimestamp }) => Date.parse(creationTimestamp ?? '')));
   return time !== undefined && Date.parse(time) > createdMs ? { time } : 'none';

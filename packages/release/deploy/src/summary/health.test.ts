@@ -17,7 +17,7 @@ function health({ pods, reasons = [], result = 'good', gap }: Case): string {
   const workloads = pods ? [{ object: stored('Deployment'), pods: [], replicas: { ready: pods[0], wanted: pods[1] } }] : [];
   const findings = reasons.map((reason) => ({ reason, cause: reason }) as Finding);
   const lastRelease = { number: 1, result, time: undefined, hasImages: true };
-  return healthOf({ members: { workloads, sites: [] }, findings, lastRelease, gap }).health;
+  return healthOf({ members: { workloads, sites: [] }, findings, lastRelease, missing: [], gap }).health;
 }
 
 test('each state of an application has its own health', () => {

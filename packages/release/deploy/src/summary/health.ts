@@ -20,19 +20,23 @@ interface Facts {
   readonly members: Pick<Members, 'workloads' | 'sites'>;
   readonly findings: readonly Finding[];
   readonly lastRelease: LastRelease | undefined;
+  /** The workloads of the release in place that do not exist, such as `deployment/web`. */
+  readonly missing: readonly string[];
   /** What keeps the check from proving that an application is healthy, or that it is gone. */
   readonly gap: string | undefined;
 }
 
 const crashReasons: readonly string[] = ['ContainerFails', 'ExitsImmediately', 'OOMKilled', 'ProbeKills', 'StartError'];
 
-export function healthOf({ members: { workloads, sites }, findings, lastRelease, gap }: Facts): Verdict {
+export function healthOf({ members: { workloads, sites }, findings, lastRelease, missing, gap }: Facts): Verdict {
   const isEmpty = workloads.length + sites.length === 0;
   if (isEmpty && lastRelease?.result === 'removed')
     return { health: 'removed', cause: 'It was removed, apart from the objects that the removal keeps, such as its volumes' };
 
   const crash = findings.find(({ reason }) => crashReasons.includes(reason));
   if (crash !== undefined) return { health: 'crashing', cause: crash.cause };
+  if (!isEmpty && missing.length > 0)
+    return { health: 'failing', cause: `Released, but deleted since: ${missing.join(', ')}. Run "flotilla deploy" again` };
   if (findings[0] !== undefined) return { health: 'failing', cause: findings[0].cause };
   if (gap !== undefined) return { health: 'unknown', cause: gap };
 

@@ -21,7 +21,7 @@ export interface Workload {
   readonly replicas: { readonly ready: number; readonly wanted: number } | undefined;
 }
 
-/** The objects that say that they belong to an application. */
+/** The objects of an application's own namespace that say that they belong to it. Other tenants can set that mark too. */
 export interface Members extends Application {
   readonly workloads: readonly Workload[];
   /** Ingresses and routes. */
@@ -53,7 +53,7 @@ export function membersIn(view: View, namespace: string | undefined): readonly M
   const byApplication = <T extends Persisted>(objects: readonly T[], ownerOf: (object: T) => Application | undefined) =>
     Map.groupBy(objects, (object) => {
       const owner = ownerOf(object);
-      if (owner === undefined || owner.namespace !== (namespace ?? owner.namespace)) return undefined;
+      if (owner === undefined || owner.namespace !== object.metadata.namespace) return undefined;
       found.set(markOf(owner), owner);
       return markOf(owner);
     });

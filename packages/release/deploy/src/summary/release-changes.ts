@@ -5,7 +5,9 @@ import {
   type Entry,
   fieldAt,
   findSame,
+  identityOf,
   imagesOf,
+  isPending,
   isRestorable,
   nameIn,
   type ReleaseRecord,
@@ -15,7 +17,8 @@ import { lastAppliedOf } from '../record/snapshot.ts';
 
 /** What a release did to one object. Like a plan, it names fields and keys, and no value but replicas and images. */
 export interface ObjectChange {
-  readonly action: 'create' | 'update' | 'remove';
+  /** `add`: it existed already, as after kubectl or a failed release. */
+  readonly action: 'create' | 'add' | 'update' | 'remove';
   /** Such as `deployment/web`. */
   readonly object: string;
   readonly details: readonly string[];
@@ -24,7 +27,7 @@ export interface ObjectChange {
 }
 
 /**
- * Compares a release with the state before it.
+ * Compares a release with the last one before it that succeeded.
  * @param records those of the application, oldest first
  * @returns undefined if the record of that state is no longer kept, or cannot be read
  */
@@ -36,7 +39,7 @@ export function changesOf(
   const before = objectsBefore(records, record.number);
   if (before === undefined) return undefined;
 
-  const changed = record.objects.flatMap((entry) => changeOf(home, findSame(before, entry), entry) ?? []);
+  const changed = record.objects.flatMap((entry) => changeOf(home, findSame(before, entry), entry, record.created) ?? []);
   const removed = before.filter((entry) => !findSame(record.objects, entry) && !findSame(record.kept, entry));
   return [
     ...changed,
@@ -47,14 +50,15 @@ export function changesOf(
 function objectsBefore(records: readonly ReleaseRecord[], number: number): readonly Entry[] | undefined {
   if (number === 1) return [];
   const earlier = records.find((record) => record.number === number - 1);
-  return earlier?.result === 'undone' ? objectsBefore(records, earlier.number) : earlier?.objects;
+  return earlier?.result === 'undone' || isPending(earlier) ? objectsBefore(records, number - 1) : earlier?.objects;
 }
 
-function changeOf(home: string, earlier: Entry | undefined, entry: Entry): ObjectChange | undefined {
+function changeOf(home: string, earlier: Entry | undefined, entry: Entry, created: readonly string[]): ObjectChange | undefined {
   const [before, after] = [contentOf(earlier), contentOf(entry)];
   const images = [...new Set(imagesOf(entry, after)).difference(new Set(imagesOf(entry, before)))];
   const object = nameIn(home, entry);
-  if (earlier === undefined) return { action: 'create', object, details: [], images };
+  if (earlier === undefined)
+    return { action: created.includes(identityOf(entry)) ? 'create' : 'add', object, details: [], images };
 
   if (before === undefined || after === undefined)
     return digestOf(earlier) === digestOf(entry) ? undefined : { action: 'update', object, details: [], images: [] };

@@ -55,7 +55,20 @@ test('a healthy, a crashing, a failing, a stopped and a removed application diff
   });
 });
 
-test('thirty applications take as many requests as one, and a damaged record harms only its own', async () => {
+test('a deleted workload is missing until the files are released without it', async () => {
+  const site = await newNamespace();
+  const idle = (name: string) => workload('Deployment', name, { spec: { replicas: 0 } });
+  await ok(site.deploy([idle('web'), idle('worker')], { app: 'shop' }));
+  await site.request('DELETE', 'deployments/worker');
+  await withClient(async (client) => {
+    await eventually(async () => assert.deepEqual(await healthIn(client, site.namespace), { shop: 'failing' }));
+    for (let count = 0; count < 2; count++) await ok(site.deploy([idle('web')], { app: 'shop' }));
+    const [shop] = await summariesOf(client, site.namespace);
+    assert.deepEqual([shop?.health, shop?.lastRelease?.number], ['stopped', 2]);
+  });
+});
+
+test('thirty applications without a good release take as many requests as one, and a damaged record harms only its own', async () => {
   const { namespace } = await newNamespace();
   const add = (name: string) => {
     const annotations = { 'flotilla.local/application': `${namespace}/${name}` };

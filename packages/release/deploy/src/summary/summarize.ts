@@ -3,13 +3,15 @@
 import { type Event, type ResourceNames, resourceTypes, siteTraffic, sumOfPeriods, trafficIn } from '@flotilla/api';
 import { compareText, errorMessage, urlHost } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
-import { type Application, type LastRelease, lastReleaseIn, markOf } from '@flotilla/records';
-import { analyseCluster, byApplication, type Finding, Snapshot, type View } from '@flotilla/why';
+import { type Application, type LastRelease, lastReleaseIn, markOf, nameIn } from '@flotilla/records';
+import { type Finding, Snapshot, type View } from '@flotilla/why';
 import type { Entrance } from '../site/addresses.ts';
 import { entranceOf } from '../site/entrance.ts';
+import { findingsIn } from './findings.ts';
 import { healthOf, type Verdict } from './health.ts';
 import { type Members, membersIn, workloadTypes } from './members.ts';
 import { type MemoryOf, readPodMemory } from './pod-memory.ts';
+import { type Released, releasedWorkloads } from './released-workloads.ts';
 import { urlsOf } from './urls.ts';
 
 /** A figure is absent if it is not known. */
@@ -28,6 +30,7 @@ export interface Survey {
     readonly summary: ApplicationSummary;
     readonly members: Members;
     readonly findings: readonly Finding[];
+    readonly released: Released;
   }[];
   /** True if neither the records nor the Deployments could be listed, so that an empty list means nothing. */
   readonly isHidden: boolean;
@@ -48,8 +51,8 @@ interface SurveyOptions {
   readonly openPorts?: Set<string> | undefined;
 }
 
-/** After this time, the summary has no URLs. */
-const entranceTimeoutMs = 20_000;
+/** After this time, the summary does without the URLs, or without a record. */
+const readTimeoutMs = 20_000;
 
 /** Without any of these, a problem could go unseen. A user of one namespace has them all, unlike nodes and routes. */
 const neededTypes: readonly ResourceNames[] = [
@@ -63,26 +66,30 @@ const neededTypes: readonly ResourceNames[] = [
 export async function surveyApplications(client: ApiClient, options: SurveyOptions): Promise<Survey> {
   const { namespace, signal, quotesLogs = false, openPorts } = options;
   const allNamespaces = namespace === undefined;
-  const snapshot = new Snapshot(client, { allNamespaces, openPorts, hidesOutput: !quotesLogs, isPartialUseful: true });
-  const [diagnosed, memoryOf, entrance] = await Promise.all([
-    snapshot.settle((view) => byApplication(view, analyseCluster(view, namespace), namespace)),
+  const snapshot = new Snapshot(client, { allNamespaces, openPorts, isPartialUseful: true });
+  const inTime = () => AbortSignal.any([signal, AbortSignal.timeout(readTimeoutMs)]);
+  const [findingsByMark, memoryOf, entrance] = await Promise.all([
+    snapshot.settle((view) => findingsIn(view, namespace, quotesLogs)),
     readPodMemory(client, namespace),
     entranceOf({
       client,
-      signal: AbortSignal.any([signal, AbortSignal.timeout(entranceTimeoutMs)]),
+      signal: inTime(),
       apiHost: urlHost(new URL(client.transport.server)),
     }).catch((error: unknown) => void snapshot.skipped.add(`URLs: ${errorMessage(error)}`)),
   ]);
-  const findingsByMark = new Map(diagnosed.map((one) => [markOf(one), one.findings]));
+  const all = await snapshot.settle((view) => membersIn(view, namespace));
+  const withReleased = await Promise.all(
+    all
+      .toSorted((a, b) => compareText(a.namespace, b.namespace) || compareText(a.name, b.name))
+      .map(async (members) => ({ members, released: await releasedWorkloads(client, members, inTime()) })),
+  );
 
   const found = await snapshot.settle((view) => {
     const context = { view, memoryOf, entrance, gap: gapIn(snapshot, namespace), events: trafficEventsIn(view, namespace) };
-    const applications = membersIn(view, namespace)
-      .toSorted((a, b) => compareText(a.namespace, b.namespace) || compareText(a.name, b.name))
-      .map((members) => {
-        const findings = findingsByMark.get(markOf(members)) ?? [];
-        return { members, findings, summary: summaryOf(members, findings, context) };
-      });
+    const applications = withReleased.map(({ members, released }) => {
+      const findings = findingsByMark.get(markOf(members)) ?? [];
+      return { members, findings, released, summary: summaryOf(members, findings, released, context) };
+    });
     const isHidden = !view.list(resourceTypes.secrets, namespace) && !view.list(resourceTypes.deployments, namespace);
     return { applications, isHidden };
   });
@@ -111,7 +118,7 @@ interface Context {
   readonly events: ReturnType<typeof trafficEventsIn>;
 }
 
-function summaryOf(members: Members, findings: readonly Finding[], context: Context): ApplicationSummary {
+function summaryOf(members: Members, findings: readonly Finding[], released: Released, context: Context): ApplicationSummary {
   const { view, memoryOf, entrance, gap, events } = context;
   const { namespace, name, workloads, sites, records } = members;
   try {
@@ -120,6 +127,11 @@ function summaryOf(members: Members, findings: readonly Finding[], context: Cont
     const total = (field: 'ready' | 'wanted') => replicas.reduce((sum, counts) => sum + counts[field], 0);
     const seesPods = view.list(resourceTypes.pods, namespace) !== undefined;
 
+    const atHome = released.workloads.filter((one) => one.namespace === namespace);
+    const missing = atHome.filter((one) => view.get(one.type, namespace, one.name) === null).map((one) => nameIn(namespace, one));
+    const isElsewhere = atHome.length === 0 && released.workloads.length > 0;
+    const ownGap = isElsewhere ? 'It could not be checked, because its workloads are in other namespaces' : released.gap;
+
     const published = sites
       .flatMap(({ metadata }) => events.get(metadata.uid) ?? [])
       .filter(({ metadata }) => metadata.namespace === namespace);
@@ -127,7 +139,7 @@ function summaryOf(members: Members, findings: readonly Finding[], context: Cont
     return {
       namespace,
       name,
-      ...healthOf({ members, findings, lastRelease, gap }),
+      ...healthOf({ members, findings, lastRelease, missing, gap: gap ?? ownGap }),
       urls: entrance === undefined ? [] : urlsOf(view, members, entrance),
       pods: seesPods && replicas.length > 0 ? { ready: total('ready'), wanted: total('wanted') } : undefined,
       memoryBytes: memoryOf(workloads.flatMap(({ pods }) => pods)),

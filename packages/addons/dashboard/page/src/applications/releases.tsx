@@ -82,7 +82,7 @@ function ReleaseCard({ release, isSuggested }: { readonly release: Release; read
   );
 }
 
-const actionTexts = { create: 'Created', update: 'Changed', remove: 'Removed' } as const;
+const actionTexts = { create: 'Created', add: 'Took over', update: 'Changed', remove: 'Removed' } as const;
 
 function Changes({ changes }: Pick<Release, 'changes'>) {
   if (changes === undefined) return <span class="quiet">unknown, because the record before it is not available</span>;
@@ -97,7 +97,7 @@ function Changes({ changes }: Pick<Release, 'changes'>) {
           {images.length > 0 && <span class="quiet">{` (now ${shortenHashes(images.join(', '))})`}</span>}
         </li>
       ))}
-      {(['create', 'remove'] as const).map((action) => {
+      {(['create', 'add', 'remove'] as const).map((action) => {
         const names = objectsOf(action).map(({ object }) => object);
         return names.length > 0 && <li key={action}>{`${actionTexts[action]} ${names.join(', ')}`}</li>;
       })}

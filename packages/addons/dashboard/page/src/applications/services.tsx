@@ -83,7 +83,8 @@ function Logs({
 
 const backupTexts: Readonly<Record<Extract<Volume['backup'], string>, string>> = {
   none: 'none recorded',
-  excluded: 'excluded from backups',
+  excluded: 'now excluded from backups',
+  gone: 'its volume no longer exists',
   unknown: 'hidden from you',
 };
 
@@ -93,7 +94,7 @@ export function Volumes({ volumes }: { readonly volumes: readonly Volume[] }) {
     <section aria-label="Volumes">
       <h2>Volumes</h2>
       <table class="facts">
-        <TableHead titles={['Volume', 'Used by', 'Used', 'Size', 'Last complete backup']} />
+        <TableHead titles={['Volume', 'Used by', 'Used', 'Size', "Cluster's last backup"]} />
         {volumes.map((volume) => (
           <tbody key={keyOf(volume)}>
             <tr>
@@ -105,9 +106,9 @@ export function Volumes({ volumes }: { readonly volumes: readonly Volume[] }) {
               </td>
               <td data-title="Used">{sizeText(volume.usedBytes)}</td>
               <td data-title="Size">{sizeText(volume.sizeBytes)}</td>
-              <td data-title="Last backup">
+              <td data-title="Cluster's last backup">
                 {typeof volume.backup === 'string' ? (
-                  <span class={volume.backup === 'none' ? 'warning' : 'quiet'}>{backupTexts[volume.backup]}</span>
+                  <span class={['none', 'gone'].includes(volume.backup) ? 'warning' : 'quiet'}>{backupTexts[volume.backup]}</span>
                 ) : (
                   <span title={new Date(volume.backup.time).toLocaleString()}>
                     <Age sinceMs={Date.parse(volume.backup.time)} /> ago
@@ -118,6 +119,9 @@ export function Volumes({ volumes }: { readonly volumes: readonly Volume[] }) {
           </tbody>
         ))}
       </table>
+      {volumes.some(({ backup }) => typeof backup !== 'string') && (
+        <p class="quiet">That backup does not have a volume that was excluded at the time, or was created while it ran.</p>
+      )}
     </section>
   );
 }
