@@ -8,7 +8,7 @@ import type { Members } from './members.ts';
  * - `starting`: some pods are not ready, and nothing says that they will not be.
  * - `stopped`: no pod is meant to run. `removed`: its workloads are gone.
  */
-export type Health = 'crashing' | 'failing' | 'unknown' | 'starting' | 'healthy' | 'stopped' | 'removed';
+type Health = 'crashing' | 'failing' | 'unknown' | 'starting' | 'healthy' | 'stopped' | 'removed';
 
 export interface Verdict {
   readonly health: Health;
