@@ -66,7 +66,7 @@ const directoryLayers = {
 
   compose: [['translate'], ['project']],
 
-  deploy: [['input', 'record', 'wait'], ['plan'], ['files', 'site'], ['run'], ['set']],
+  deploy: [['input', 'record', 'wait'], ['plan'], ['files', 'site'], ['run', 'summary'], ['set']],
 
   'release-images': [['load'], ['choice']],
 
@@ -217,7 +217,7 @@ const spawners = [
 ];
 
 /** What the commands of releasing may import, below packages/. */
-const forReleaseCommands = ['release/', 'lib/(base|process)/', 'setup/cluster/', 'cli/src/commands/(deploy/|[^/]+$)'];
+const forReleaseCommands = ['release/', 'lib/(base|process)/', 'setup/cluster/', 'cli/src/commands/(deploy/|releases/|[^/]+$)'];
 
 module.exports = {
   forbidden: [

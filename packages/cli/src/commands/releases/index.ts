@@ -1,9 +1,15 @@
 import { ConfigError, errorMessage } from '@flotilla/base';
-import type { ApiClient } from '@flotilla/client';
 import { openCluster } from '@flotilla/cluster';
 import { type ApplicationSummary, surveyApplications } from '@flotilla/deploy/summary';
 import { printWarning } from '@flotilla/process';
-import { checkApplicationName, findApplication, type ListedRelease, listReleases, noRecordText } from '@flotilla/records';
+import {
+  checkApplicationName,
+  findApplication,
+  type ListedRelease,
+  listReleases,
+  noRecordText,
+  type Session,
+} from '@flotilla/records';
 import { Option } from 'commander';
 import { defineCommand } from '../command.ts';
 import { addKubeconfigFlag, type KubeconfigFlags } from '../kubeconfig-flag.ts';
@@ -17,11 +23,7 @@ type Flags = KubeconfigFlags & {
   readonly output: 'text' | 'json';
 };
 
-interface Reader {
-  readonly client: ApiClient;
-  readonly namespace: string;
-  readonly signal: AbortSignal;
-}
+type Reader = Pick<Session, 'client' | 'signal'> & { readonly namespace: string };
 
 export const releases = defineCommand<Flags>({
   name: 'releases',
