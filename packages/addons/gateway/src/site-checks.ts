@@ -6,6 +6,7 @@ import { compileSearch } from './routing/patterns.ts';
 
 export { supportedHash } from './access/passwords.ts';
 export { nginxAnnotationPrefix } from './ingress/annotation-reader.ts';
+export { wwwAliasOf } from './ingress/www-alias.ts';
 
 interface Verdict {
   /** Why the gateway would close the Ingress, or ignore an annotation. One that is about an annotation begins with its key. */

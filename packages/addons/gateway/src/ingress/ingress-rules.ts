@@ -11,6 +11,7 @@ import type { CompilePathPattern, CompilePattern } from '../routing/patterns.ts'
 import { type Action, type Destination, ownerOf, type Rule } from '../routing/rule.ts';
 import { ingressCertificates } from '../tls/certificates.ts';
 import { type Annotations, readAnnotations } from './annotations.ts';
+import { wwwAliasOf } from './www-alias.ts';
 
 export interface CompiledIngress {
   readonly ingress: Persisted<Ingress>;
@@ -208,7 +209,7 @@ function wwwRedirect(owner: Rule['owner'], host: string): Rule {
   const action = redirecting(308, (request) => requestUrl(request).replace(/\/\/[^:/]*/, `//${host}`));
   return {
     owner,
-    host: host.startsWith('www.') ? host.slice(4) : `www.${host}`,
+    host: wwwAliasOf(host),
     path: '',
     pathType: 'rest',
     isLeftover: true,

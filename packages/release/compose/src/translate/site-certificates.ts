@@ -2,6 +2,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import type { KubernetesObject } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
+import { wwwAliasOf } from '@flotilla/gateway/site-checks';
 import { textAt } from '@flotilla/records';
 import { secretOf } from './manifest.ts';
 import type { Context, Member, SiteKey } from './member.ts';
@@ -69,11 +70,6 @@ export function certificatesOf(
   const data = new Map(Object.entries({ 'tls.crt': own.cert, 'tls.key': own.key }));
   const secret = { ...secretOf(secretName, data, {}), type: 'kubernetes.io/tls' };
   return { tls: [{ hosts: covered, secretName }, ...tls], secret };
-}
-
-/** The same name with or without `www.`. */
-function wwwAliasOf(host: string): string {
-  return host.startsWith('www.') ? host.slice('www.'.length) : `www.${host}`;
 }
 
 function lapseOf({ validFromDate, validToDate }: X509Certificate, nowMs: number): string | undefined {

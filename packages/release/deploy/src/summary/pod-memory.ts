@@ -1,5 +1,5 @@
 import { type Persisted, type Pod, quantityValue } from '@flotilla/api';
-import type { ApiClient } from '@flotilla/client';
+import { type ApiClient, keyOf } from '@flotilla/client';
 
 /** Memory is only a detail, so the summary does not wait long for it. */
 const timeoutMs = 3_000;
@@ -10,8 +10,6 @@ interface PodMetrics extends Pick<Persisted, 'metadata'> {
 
 /** The working set of these pods, or undefined if none is measured. */
 export type MemoryOf = (pods: readonly Persisted<Pod>[]) => number | undefined;
-
-const keyOf = ({ metadata }: Pick<Persisted, 'metadata'>) => `${metadata.namespace}/${metadata.name}`;
 
 /** A cluster may have no metrics API, and a user may not read it. Nothing is measured then. */
 export async function readPodMemory(client: ApiClient, namespace: string | undefined): Promise<MemoryOf> {

@@ -5,11 +5,9 @@ import { gateways } from '../plan/foreign-hosts.ts';
 import { type Entrance, ingressAddresses, routeAddresses, type SiteAddress, serviceAddresses } from '../site/addresses.ts';
 import type { Members } from './members.ts';
 
-/** The URLs that a release prints. Those of other namespaces are left out, because any user can mark an object of their own. */
-export function urlsOf(view: View, { namespace, sites, services }: Members, entrance: Entrance): readonly string[] {
-  const addresses = [...sites, ...services]
-    .filter(({ metadata }) => metadata.namespace === namespace)
-    .flatMap((object) => addressesOf(view, object, entrance) ?? []);
+/** The URLs that a release prints. */
+export function urlsOf(view: View, { sites, services }: Members, entrance: Entrance): readonly string[] {
+  const addresses = [...sites, ...services].flatMap((object) => addressesOf(view, object, entrance) ?? []);
   return [...new Set(addresses.map(({ url }) => url))];
 }
 
