@@ -34,7 +34,7 @@ export const daemon = defineDaemon<Options>({
   options(command) {
     command
       .option('--kubeconfig <file>', 'kubeconfig for the API server; only the session of the printed link acts as its user')
-      .option('--sign-in-link', 'print the link even if standard output is not a terminal; whoever reads it can sign in')
+      .option('--sign-in-link', 'print the link even if standard output is not a terminal; any user who reads it can sign in')
       .option('--bind-address <ip>', 'IP address to listen on', '127.0.0.1')
       .option('--cluster-name <name>', "the name that the dashboard shows (default: the API server's host)")
       .option('--supervisor-socket <path>', "control socket of a local cluster's supervisor, for the fault lab")

@@ -32,7 +32,7 @@ export class SourceTable {
 
 /**
  * The address exists only between this host and its pods, so no packet from it is ever forwarded to them. NetworkPolicies have judged a
- * connection before it is translated. One that came through a Service or a hostPort keeps its source, whoever opened it.
+ * connection before it is translated. One that came through a Service or a hostPort keeps its source, even if this host opened it.
  */
 function renderSourceTable(family: IpFamily): SafeText {
   const { table: ip, address } = nftFamilyKeywords[family];
