@@ -20,19 +20,41 @@ function anchorsOf(page: string): string[] {
   );
 }
 
-test('every relative link in the docs leads to an existing file and heading', () => {
-  const links = markdownPages().flatMap((page) =>
-    [...proseOf(page).matchAll(/\]\((?!\w+:)([^)\s]+)\)/g)].map(([, link = '']) => ({ page, link })),
-  );
-  const broken = links.filter(({ page, link }) => {
+/** The relative links of all pages. `target` is the file or directory that a link leads to. */
+const links = markdownPages().flatMap((page) =>
+  [...proseOf(page).matchAll(/\]\((?!\w+:)([^)\s]+)\)/g)].map(([, link = '']) => {
     const [path = '', anchor] = link.split('#');
-    const target = path === '' ? page : join(dirname(page), path);
+    return { page, link, anchor, target: path === '' ? page : join(dirname(page), path) };
+  }),
+);
+
+/** The page that a link shows: a directory shows its README. */
+const pageAt = (target: string): string => (target.endsWith('.md') ? target : join(target, 'README.md'));
+
+test('every relative link in the docs leads to an existing file and heading', () => {
+  const broken = links.filter(({ target, anchor }) => {
     if (!existsSync(target)) return true;
-    return anchor !== undefined && !anchorsOf(target.endsWith('.md') ? target : join(target, 'README.md')).includes(anchor);
+    return anchor !== undefined && !anchorsOf(pageAt(target)).includes(anchor);
   });
   assert.ok(links.length > 100);
   assert.deepEqual(
     broken.map(({ page, link }) => `${relative(checkout, page)}: ${link}`),
+    [],
+  );
+});
+
+const usersPage = /^packages\/docs\/(?!(adr|contribute|learn|measurements)\/)/;
+const packageReadme = /^packages\/(?!(docs|examples)\/).*\/README\.md$/;
+
+test("no page for users links to a package's README", () => {
+  const fromUsersPages = links.filter(({ page }) => usersPage.test(relative(checkout, page)));
+  const intoPackages = fromUsersPages.filter(({ target }) => {
+    const shown = pageAt(target);
+    return existsSync(shown) && packageReadme.test(relative(checkout, shown));
+  });
+  assert.ok(fromUsersPages.length > 100);
+  assert.deepEqual(
+    intoPackages.map(({ page, link }) => `${relative(checkout, page)}: ${link}`),
     [],
   );
 });
