@@ -74,6 +74,7 @@ import { booleanFlag, ConfigError, exitOnSignals, interruptible, listFlag, syste
 import { printWarnings, SupervisedDir, withAddOnRuntime } from '@flotilla/supervisor';
 import { loadDaemon } from '../../daemons.ts';
 import { defineCommand } from '../command.ts';
+import { type NewControlPlane, nextStepsText } from './next-steps.ts';
 
 type Flags = MachineFlags &
   NetworkFlags &
@@ -206,10 +207,10 @@ export const init = defineCommand<Flags>({
       await rollOut();
     }
 
-    const { forNodes, forControlPlanes } = await joinCommands(state, machine, flags, tokens[0]?.token ?? '', certificateKey);
+    const uploadedKey = uploadsCerts ? certificateKey : undefined;
+    const controlPlane = await describeControlPlane(state, machine, flags, tokens[0]?.token ?? '', uploadedKey);
     await printWarnings(state, print);
-    if (!skipped.includes('show-join-command'))
-      print(nextStepsText(state.kubeconfig, forNodes, uploadsCerts ? forControlPlanes : undefined));
+    if (!skipped.includes('show-join-command')) print(nextStepsText(controlPlane));
     return 0;
   },
 });
@@ -327,43 +328,27 @@ function sharedMentions(flags: Flags, { settings }: Machine, before: Machine | u
   ];
 }
 
-/** The commands to print, without the secrets that the flags withhold. */
-async function joinCommands(
-  { pki }: StateDir,
-  { settings }: Machine,
+/** What the final text needs, without the secrets that the flags withhold. */
+async function describeControlPlane(
+  { pki, kubeconfig }: StateDir,
+  { settings, host, externalIp, taints }: Machine,
   flags: Flags,
   token: string,
-  certificateKey: string,
-): Promise<{ readonly forNodes: string; readonly forControlPlanes: string }> {
+  certificateKey: string | undefined,
+): Promise<NewControlPlane> {
   const ca = readFileSync(join(pki, `${certificateNames.ca}.crt`), 'utf8');
   const target = await joinTarget(`https://${settings.controlPlaneEndpoint}`);
   const shownToken = flags.skipTokenPrint ? withheld : token;
   const shownKey = flags.skipCertificateKeyPrint ? withheld : certificateKey;
-  return { forNodes: joinCommand(target, shownToken, ca), forControlPlanes: joinCommand(target, shownToken, ca, shownKey) };
-}
-
-function nextStepsText(kubeconfig: string, forNodes: string, forControlPlanes: string | undefined): string {
-  const controlPlanes =
-    forControlPlanes === undefined
-      ? ''
-      : `
-To join additional control planes, run this on each as root. The key gives access to the cluster's CA keys, so keep it secret.
-It expires within two hours; "flotilla certs upload" prints a new one.
-
-  ${forControlPlanes}
-`;
-  return `
-The control plane is up. To manage the cluster from your own account, copy the admin kubeconfig:
-
-  mkdir -p $HOME/.kube
-  sudo cp -i ${kubeconfig} $HOME/.kube/config
-  sudo chown $(id -u):$(id -g) $HOME/.kube/config
-
-In a root shell, you can use the original instead:
-
-  export KUBECONFIG=${kubeconfig}
-${controlPlanes}
-To join nodes, run this on each as root. On a machine without Flotilla, write "sh install.sh" in place of "flotilla".
-
-  ${forNodes}`;
+  return {
+    kubeconfig,
+    endpoint: settings.controlPlaneEndpoint,
+    joinEndpoint: target.endpoint,
+    address: host.address,
+    externalIp,
+    runsPods: !taints.includes(controlPlaneTaint),
+    sudoUser: process.env['SUDO_USER'],
+    joinForNodes: joinCommand(target, shownToken, ca),
+    joinForControlPlanes: certificateKey === undefined ? undefined : joinCommand(target, shownToken, ca, shownKey),
+  };
 }

@@ -22,6 +22,13 @@ export function docsSpan(page: string, text: string): string {
   return [...spans].find(([code]) => code.includes(text))?.[1] ?? assert.fail(`${page} has no code span with "${text}"`);
 }
 
+/** Checks that a command has printed each line that a page shows, in that order. Numbers may differ, and `…` stands for omitted lines. */
+export function assertShownOutput(printed: string, shown: string): void {
+  const lines = shown.split('\n').filter((line) => !['', '…'].includes(line.trim()));
+  const patterns = lines.map((line) => line.split(/\d+/).map(RegExp.escape).join('\\d+'));
+  assert.match(printed, new RegExp(`^${patterns.join('$.*^')}$`, 'ms'));
+}
+
 /**
  * Runs the README's curl against a local cluster.
  * @returns the names of the nodes that it lists

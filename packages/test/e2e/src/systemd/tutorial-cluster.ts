@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -8,12 +8,13 @@ import { text as readText } from 'node:stream/consumers';
 import { shellWords } from '@flotilla/base';
 import { type Pebble, startPebble } from '@flotilla/process/testing';
 import { eventually, feature, findProgram, program, type Requirement } from '@flotilla/testing';
+import { parse } from 'yaml';
 import { checkout } from '../harness/checkout.ts';
 import { output } from '../harness/command.ts';
 import { docsBlock } from '../harness/readme.ts';
 import { startS3 } from '../harness/s3-server.ts';
 import { buildRelease, releasedClone } from './artifacts.ts';
-import { addCloudVm, cloudUser } from './cloud-vm.ts';
+import { addCloudVm } from './cloud-vm.ts';
 import { Fleet, systemdHosts } from './fleet.ts';
 import { bridge, type SystemdHost, slowMs } from './host.ts';
 
@@ -136,10 +137,22 @@ export class TutorialCluster {
     return output('bash', ['-ec', script], { cwd: this.clone, env: this.workstationEnvironment, stdin, timeoutMs: slowMs });
   }
 
+  /** Runs `create cluster`, opens the firewalls as it advises, and repeats it if they have stopped it. */
+  async create(command: string): Promise<void> {
+    const create = () => this.onWorkstation(`${command.trim()} 2>&1`).catch(String);
+    const printed = await create();
+    const entered = await this.followFirewallAdvice(printed);
+
+    const success = /^The cluster site is up\.$/m;
+    const wasBlocked = entered.length > 0 && !success.test(printed);
+    assert.match(wasBlocked ? await create() : printed, success);
+  }
+
   /** Runs commands in the root shell that the tutorial opens. The braces keep a command from reading the later ones as its input. */
   inRootShell(script: string, vm: SystemdHost = this.vm(0)): Promise<string> {
-    const login = docsBlock(tutorialPage, 'sudo -i').replace('203.0.113.11', vm.address);
-    return this.onWorkstation(login, `set -e; {\n${script}\n}`);
+    const login = docsBlock(tutorialPage, 'ssh root@').replace('203.0.113.11', vm.address).trim();
+    // With a command, the output lacks the message of the day.
+    return this.onWorkstation(`${login} bash --login`, `set -e; {\n${script}\n}`);
   }
 
   /** Fills in a command's placeholders for the backup repository and its credentials. */
@@ -164,12 +177,14 @@ export class TutorialCluster {
    * @returns the lines that the owner has entered
    */
   async followFirewallAdvice(printed: string): Promise<readonly string[]> {
+    const { hosts } = parse(readFileSync(join(this.clone, 'cluster.yaml'), 'utf8')).spec;
+    const [{ user }] = hosts;
     const entered = [];
     for (const vm of this.vms) {
       const advice = new RegExp(`Run this on ${vm.name}:\\s+(.*)`).exec(printed)?.[1];
       if (advice === undefined) continue;
-      entered.push(`ssh ${cloudUser}@${vm.address}`, advice);
-      await vm.output(advice, cloudUser);
+      entered.push(`ssh ${user}@${vm.address}`, advice);
+      await vm.output(advice, user);
     }
     return entered;
   }

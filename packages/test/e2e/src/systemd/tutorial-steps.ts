@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { shellWords } from '@flotilla/base';
 import { buildPostgresImage, postgresServer } from '../harness/postgres-image.ts';
-import { docsBlock } from '../harness/readme.ts';
+import { docsBlock, docsSpan } from '../harness/readme.ts';
 import { bridge, type SystemdHost } from './host.ts';
 import { alertsUrl, pathOf, prints, type TutorialCluster, tutorialPage } from './tutorial-cluster.ts';
 
@@ -22,9 +22,9 @@ const images = {
 };
 
 /** Follows the tutorial's "Use kubectl" on a VM. */
-export async function installKubectl(cluster: TutorialCluster, vm: SystemdHost): Promise<void> {
+export async function installKubectl(vm: SystemdHost): Promise<void> {
   vm.copy(pathOf('kubectl'), '/usr/local/bin/kubectl');
-  await cluster.inRootShell(docsBlock(tutorialPage, 'export KUBECONFIG'), vm);
+  await vm.output(`echo ${shellWords(docsSpan(tutorialPage, 'export KUBECONFIG'))} >>.bashrc`);
 }
 
 /** The numbered steps of the production tutorial, each with the check of its result. */
@@ -74,10 +74,10 @@ export class TutorialSteps {
     const archive = await buildPostgresImage(cluster.clone, images);
     await cluster.onWorkstation(`ssh root@${cluster.vm(0).address} flotilla image load - <${archive}`);
 
-    this.step('sudo -i');
+    this.step('ssh root@');
     const acme = JSON.stringify(cluster.services.pebble.settings);
     await cluster.inRootShell(this.step('cat >site.yaml').replace('{ acceptTerms: "true" }', acme));
-    await cluster.inRootShell(this.step('flotilla deploy'));
+    await cluster.inRootShell(this.step('deploy -f site.yaml'));
 
     assert.match(await cluster.onWorkstation(this.step('curl --fail')), /^OK$/m);
     for (const vm of cluster.vms) await cluster.isServedAt(vm.address);
@@ -87,7 +87,7 @@ export class TutorialSteps {
   /** Also creates the table `kept`, so that the backup has something to keep. */
   async turnOnBackupsAndAlerts(): Promise<void> {
     const cluster = this.#cluster;
-    for (const vm of cluster.vms) await installKubectl(cluster, vm);
+    for (const vm of cluster.vms) await installKubectl(vm);
     await cluster.sql('create table kept as select 42');
 
     // The reader has not set up kubectl yet.

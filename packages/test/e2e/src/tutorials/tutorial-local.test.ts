@@ -1,8 +1,8 @@
 // @test tier=release cluster=large timeout=30m
-// @test reads=README.md,packages/docs/**.md
+// @test reads=README.md,packages/docs/**.md,packages/examples/blog
 
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { shellWords } from '@flotilla/base';
@@ -22,7 +22,7 @@ import { output } from '../harness/command.ts';
 import { DockerEngine } from '../harness/docker-engine.ts';
 import { firstApplication, firstManifests, writeFirstApplication, writeFirstManifests } from '../harness/first-application.ts';
 import { postgresLayer, pushPostgres } from '../harness/postgres-image.ts';
-import { docsBlock, docsBlocks } from '../harness/readme.ts';
+import { assertShownOutput, docsBlock, docsBlocks } from '../harness/readme.ts';
 import { namespaceHosts, recentKubectl } from '../harness/requirements.ts';
 import { whyIsRight } from '../harness/why-rule.ts';
 
@@ -90,7 +90,12 @@ describe('the first application', () => {
     writeFirstApplication(cwd);
     assert.match(await sh(firstApplication('./scripts/up')), /^.*http:\/\/shop\.localhost:30081/m);
     assert.equal(await sh(firstApplication('curl --fail')), firstApplication('<h1>'));
-    assert.match(await sh(docsBlock('README.md', 'compose.yaml')), /Nothing to change/);
+  });
+
+  test("runs beside the README's example, whose release prints what the README shows", async () => {
+    symlinkSync(join(checkout, 'packages'), join(cwd, 'packages'));
+    assertShownOutput(await sh(`exec 2>&1\n${docsBlock('README.md', 'compose.yaml')}`), docsBlock('README.md', 'Released in'));
+    assert.match(await sh('curl --fail --silent http://blog.localhost:30081/'), /This site runs on Flotilla/);
   });
 
   test('also runs from manifests', async () => {

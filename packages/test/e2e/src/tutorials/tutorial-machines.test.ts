@@ -54,7 +54,7 @@ test(`that took at most ${commandsMax} commands`, () => {
 
 test("the reader has the site's password, and a kubeconfig for the workstation", async () => {
   assert.match(await cluster.inRootShell(steps.step('grep ADMIN_PASSWORD')), /: [0-9a-f-]{36}$/m);
-  await prints(() => cluster.onWorkstation('kubectl --kubeconfig=site.kubeconfig get nodes'), /vm3 +Ready/);
+  await prints(() => cluster.onWorkstation(steps.step('export KUBECONFIG')), /vm3 +Ready/);
 });
 
 test("the workstation gets a copy of the site's manifest, and a kubeconfig for another VM", async () => {
@@ -69,17 +69,17 @@ test('"sudo flotilla" works on each VM, and is linked into /usr/bin only where s
 });
 
 test('the scheduled backup restores the deleted site with its data', async () => {
-  await cluster.inRootShell(steps.step('export KUBECONFIG') + cluster.withS3(steps.step('backup restore')));
-  assert.equal(await cluster.sql('table kept'), '42\n');
+  await cluster.inRootShell(cluster.withS3(steps.step('backup restore')));
   await cluster.isServedAt(vm1.address);
+  assert.equal(await cluster.sql('table kept'), '42\n');
 });
 
 test('why finds no problem in the site', () => whyIsRight((line) => cluster.inRootShell(line), { namespace: 'site' }));
 
-test("all of the tutorial's commands have run", () => {
+test("all of the tutorial's commands have run, except those for a Compose file, which the test of one VM runs", () => {
   assert.deepEqual(
     docsBlocks(tutorialPage).filter((block) => !usedBlocks.has(block)),
-    [],
+    [docsBlock(tutorialPage, 'services:'), docsBlock(tutorialPage, 'compose.yaml')],
   );
 });
 

@@ -3,11 +3,11 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { shellWords } from '@flotilla/base';
 import { parseAllDocuments, stringify } from 'yaml';
-import { DockerEngine } from '../../harness/docker-engine.ts';
+import type { DockerEngine } from '../../harness/docker-engine.ts';
 import { bridge } from '../../systemd/host.ts';
-import { pathOf, type TutorialCluster } from '../../systemd/tutorial-cluster.ts';
+import type { TutorialCluster } from '../../systemd/tutorial-cluster.ts';
+import { startEngine } from '../../systemd/workstation-docker.ts';
 import type { Page } from './releases.ts';
 import { shortTokenFile, shortTokenSeconds } from './time.ts';
 
@@ -23,17 +23,9 @@ export type Fault = keyof typeof faults;
 const licenseKey = 'license-1234';
 const crash = 'echo "Error: this build is broken" >&2; exit 1';
 
-/** Its network namespace keeps Docker's packet filter away from the machines' bridge. The builds need no network. */
-export function newEngine(cluster: TutorialCluster): DockerEngine {
-  cluster.write('dockerd', '#!/bin/sh\nexec unshare --net dockerd --iptables=false "$@"');
-  return new DockerEngine({ dockerd: join(cluster.clone, 'dockerd') });
-}
-
 /** Gives the workstation the engine, with the image of the tutorial's application as the base of all builds. */
 export async function installDocker(cluster: TutorialCluster, engine: DockerEngine): Promise<void> {
-  await engine.start('test');
-  const variables = Object.entries(engine.env).map((entry) => entry.join('='));
-  cluster.write('bin/docker', `#!/bin/sh\nexec ${shellWords('env', ...variables, pathOf('docker'))} "$@"`);
+  await startEngine(cluster, engine);
   await cluster.onWorkstation(`docker load -i image.tar; docker tag miniflux/miniflux:2.2.19 base:1
     docker rmi miniflux/miniflux:2.2.19 postgres:17`);
   for (const name of ['web', 'shop']) mkdirSync(join(cluster.clone, name));

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { unlessAborted } from '@flotilla/base';
 import { program, type Requirement } from '@flotilla/testing';
 import { tutorialHosts } from '../../systemd/tutorial-cluster.ts';
-import { newEngine } from './builds.ts';
+import { newEngine } from '../../systemd/workstation-docker.ts';
 import { newCluster, openSite, takeStep } from './life.ts';
 import type { Site } from './site.ts';
 import { formatStep, type Step } from './steps.ts';

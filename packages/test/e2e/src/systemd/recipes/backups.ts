@@ -44,7 +44,7 @@ export async function restoreEverything(cluster: TutorialCluster): Promise<void>
   await cluster.inRootShell(`${init} --node-name ${cluster.vm(0).name}`);
   await applyClusterFile(cluster);
   for (const command of commandsAfterRestore(printed)) await cluster.inRootShell(command);
-  for (const vm of cluster.vms) await installKubectl(cluster, vm);
+  for (const vm of cluster.vms) await installKubectl(vm);
   if (cluster.isReplicated) await cluster.inRootShell(block('applications/replicated-database', 'delete endpoints'));
 
   assert.deepEqual(await sharedSettings(), before);

@@ -89,15 +89,8 @@ export function setMachines(cluster: TutorialCluster, vms: readonly SystemdHost[
   });
 }
 
-/** Runs `create cluster`, opens the firewalls as it advises, and repeats it if they have stopped it. */
-export async function applyClusterFile(cluster: TutorialCluster): Promise<void> {
-  const create = () => cluster.onWorkstation(`${line('operate/upgrade', 'create cluster')} 2>&1`).catch(String);
-  const printed = await create();
-  const entered = await cluster.followFirewallAdvice(printed);
-
-  const success = /^The cluster site is up\.$/m;
-  const wasBlocked = entered.length > 0 && !success.test(printed);
-  assert.match(wasBlocked ? await create() : printed, success);
+export function applyClusterFile(cluster: TutorialCluster): Promise<void> {
+  return cluster.create(line('operate/upgrade', 'create cluster'));
 }
 
 export async function renewKubeconfig(cluster: TutorialCluster): Promise<void> {

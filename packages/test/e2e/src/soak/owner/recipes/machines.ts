@@ -43,7 +43,7 @@ export async function addMachine(turn: Turn): Promise<void> {
   const vm = await rentVm(turn);
   setMachines(cluster, [...cluster.vms, vm]);
   await createCluster(turn);
-  await installKubectl(cluster, vm);
+  await installKubectl(vm);
   await publishVm(turn, vm);
 }
 

@@ -7,7 +7,7 @@ import { type Change, earlierRelease, type Page, positionOf } from '../releases.
 import { recoveryMs, type Site, type Turn } from '../site.ts';
 import { perform, performFailing, undisturbed } from '../terminal.ts';
 
-const deployCommand = () => fromClone(line('setup/production', 'flotilla deploy'));
+const deployCommand = () => fromClone(line('setup/production', 'deploy -f site.yaml'));
 
 function nextPage({ site, number }: Turn): Page {
   return { ...stateOf(site.applications.site).page, version: number, THEME: `theme-${number}` };

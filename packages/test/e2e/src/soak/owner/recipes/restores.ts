@@ -27,7 +27,7 @@ export async function restoreNamespace(turn: Turn): Promise<void> {
     turn.rolledBack.push({ fromMs: atMs, toMs: Date.now() });
 
     await perform(turn, withRepository(turn.cluster, line('operate/backup', '--namespace site').replace('ID', id)));
-    await perform(turn, line('setup/production', 'rollout status'));
+    await perform(turn, 'kubectl -n site rollout status deployment/web');
   });
   turn.site.applications.site.changes.push({ ...state, fromMs, toMs: Date.now() });
 }
@@ -56,7 +56,7 @@ export async function restoreCluster(turn: Turn): Promise<void> {
     assert.equal(users.match(/ suspended$/gm)?.length ?? 0, validUsers(turn).length, `users are not suspended:\n${users}`);
     for (const command of commandsAfterRestore(printed)) await perform(turn, command);
 
-    for (const vm of cluster.vms) await installKubectl(cluster, vm);
+    for (const vm of cluster.vms) await installKubectl(vm);
     await setInDns(site, cluster.vms, true);
   });
 }
