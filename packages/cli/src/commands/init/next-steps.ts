@@ -54,10 +54,10 @@ function releaseText(controlPlane: NewControlPlane): string {
   const { address, externalIp, runsPods } = controlPlane;
   const publicAddress = externalIp ?? address;
   const lines = [
-    'To release your Compose file, run these commands on your workstation, in your clone of Flotilla.',
+    'To release your Compose file, run these commands on your workstation, in your clone of Flotilla. The first overwrites site.kubeconfig.',
     'Replace PATH with the directory of your project, and SERVICE with the service that visitors should reach.',
     '',
-    `  (umask 077; ${fetchCommand(controlPlane, publicAddress)} >site.kubeconfig)`,
+    `  ${fetchCommand(controlPlane, publicAddress)}`,
     `  scripts/flotilla deploy -f PATH/compose.yaml --site SERVICE=${publicAddress} --kubeconfig site.kubeconfig`,
     '',
   ];
@@ -70,7 +70,7 @@ function releaseText(controlPlane: NewControlPlane): string {
   return [...lines, '"setup/one-vm.md" in the manual continues with a domain, HTTPS and backups.'].join('\n');
 }
 
-/** A command for the workstation that prints the kubeconfig, with an endpoint that the workstation can reach. */
+/** Copies the kubeconfig to the workstation, with an endpoint that it can reach. If SSH fails, an existing file stays as it is. */
 function fetchCommand(
   { kubeconfig, endpoint, joinEndpoint, address, sudoUser = 'root' }: NewControlPlane,
   publicAddress: string,
@@ -81,5 +81,6 @@ function fetchCommand(
   const { host } = splitEndpoint(endpoint);
   const joinHost = splitEndpoint(joinEndpoint).host;
   const reachable = joinHost === address ? publicAddress : joinHost;
-  return reachable === host ? fetch : `${fetch} | sed ${shellQuote(`s,//${host}:,//${reachable}:,`)}`;
+  const edit = reachable === host ? '' : ` | sed ${shellQuote(`s,//${host}:,//${reachable}:,`)}`;
+  return `config=$(${fetch}) && (umask 077; echo "$config"${edit} >site.kubeconfig)`;
 }

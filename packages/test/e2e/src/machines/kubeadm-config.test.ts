@@ -39,7 +39,7 @@ test('init succeeds once an invalid kubeadm configuration is fixed, and joining 
   const { code, stdout, stderr } = await init('{}');
   assert.equal(code, 0, stderr);
   assert.match(stderr, /"etcd.local.dataDir" of ClusterConfiguration is ignored: .*\nWarning: --image-repository is ignored/);
-  const join = stdout.trim().split('\n').at(-1)!;
+  const join = /flotilla join (?!.*--control-plane).*/.exec(stdout)?.[0] ?? assert.fail(stdout);
   assert.match(join, /flotilla join 10\.77\.0\.11:7443 /);
   const pod = {
     apiVersion: 'v1',

@@ -1,4 +1,5 @@
 // @test tier=release cluster=small
+// @test reads=packages/docs/operate,packages/docs/repair,packages/docs/security
 
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';

@@ -59,7 +59,8 @@ describe('three bare hosts and a release archive', () => {
     const [cp, ...nodes] = hosts;
     assert.equal(await cp.output('command -v node || command -v npm || command -v cc || echo bare'), 'bare');
     const printed = await cp.output(`release/install.sh init --node-external-ip ${external[0]}`);
-    const command = printed.slice(printed.lastIndexOf('flotilla join')).replace('flotilla', 'release/install.sh');
+    const forNodes = /flotilla join (?!.*--control-plane).*/.exec(printed)?.[0] ?? assert.fail(printed);
+    const command = forNodes.replace('flotilla', 'release/install.sh');
     await Promise.all(nodes.map((node, i) => node.output(`${command} --node-external-ip ${external[i + 1]}`)));
     await fleet.administerThrough(cp);
     const listed = await fleet.kubectl(`--server=https://${external[0]}:6443`, 'get', 'nodes', '-o=wide');

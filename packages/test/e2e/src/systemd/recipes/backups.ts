@@ -21,7 +21,7 @@ export async function backUpToS3(cluster: TutorialCluster): Promise<void> {
 export async function backUpToFile(cluster: TutorialCluster): Promise<void> {
   await cluster.inRootShell(block('operate/backup', 'backup create cluster.backup'));
   assert.match(
-    await inClone(cluster, block('operate/backup', 'sudo cat') + block('operate/backup', 'backup verify')),
+    await inClone(cluster, block('operate/backup', '/root/cluster.backup') + block('operate/backup', 'backup verify')),
     /The backup is intact/,
   );
   const rescued = await inClone(cluster, `${block('operate/backup', 'mkdir rescued')}ls rescued/*; rm -r rescued`);

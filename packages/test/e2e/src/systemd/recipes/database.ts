@@ -3,7 +3,7 @@ import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildPatroniImage } from '../../harness/patroni-image.ts';
 import type { TutorialCluster } from '../tutorial-cluster.ts';
-import { block, inClone, line, siteIsHealthy, span } from './owner.ts';
+import { block, inClone, line, siteIsHealthy } from './owner.ts';
 
 const page = 'applications/replicated-database';
 
@@ -12,7 +12,7 @@ export async function replicateDatabase(cluster: TutorialCluster): Promise<void>
   // This stands in for `docker build` and `docker save`.
   const archive = await buildPatroniImage(mkdtempSync(join(cluster.clone, 'image-')), {});
   await inClone(cluster, `mv ${archive} patroni.tar; ${line(page, 'scp')}`);
-  const enter = (text: string) => cluster.inRootShell(`${span(page, 'cd ')}\n${block(page, text)}`);
+  const enter = (text: string) => cluster.inRootShell(block(page, text));
   assert.match(await enter('image load'), /Leader/);
 
   await enter('pg_dump');
