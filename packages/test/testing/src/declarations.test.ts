@@ -17,7 +17,9 @@ function moduleAt(path: string) {
   if (!modules.has(path)) {
     const text = existsSync(join(checkout, path)) ? readFileSync(join(checkout, path), 'utf8') : '';
     const imports = [...text.matchAll(/'(\.\.?\/[^']+)\.ts'/g)].map(([, name]) => join(dirname(path), `${name}.ts`));
-    modules.set(path, { text, imports, namesBundle: /\bflotilla(Bundle|Command)\b|\/bundle\b|scripts\/flotilla/.test(text) });
+    // The product only prints the script's name, in its advice.
+    const runsScript = /\.test\.ts$|\/test(ing)?\//.test(path) && text.includes('scripts/flotilla');
+    modules.set(path, { text, imports, namesBundle: runsScript || /\bflotilla(Bundle|Command)\b|\/bundle\b/.test(text) });
   }
   return modules.get(path)!;
 }
