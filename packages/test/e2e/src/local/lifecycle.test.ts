@@ -1,4 +1,4 @@
-// @test tier=all cluster=small
+// @test tier=release cluster=small
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';

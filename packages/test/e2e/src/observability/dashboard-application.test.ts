@@ -1,4 +1,4 @@
-// @test tier=all cluster=small process=dashboard
+// @test tier=release cluster=small process=dashboard
 
 import assert from 'node:assert/strict';
 import { eventually, fileRequires } from '@flotilla/testing';
