@@ -22,7 +22,7 @@ export interface Flag {
   readonly words: readonly string[];
 }
 
-/** Creates a flag for a suggested kubectl command: `--name`, `--name=value` or `-n value`. */
+/** Creates a flag for a suggested command: `--name`, `--name=value` or `-n value`. */
 export function flag(name: `-${string}`, value?: string): Flag {
   if (value === undefined) return { words: [name] };
   return { words: name.startsWith('--') ? [`${name}=${value}`] : [name, value] };
@@ -41,7 +41,15 @@ export function kubectl<const T extends readonly (string | Flag)[]>(
   namespace: string | undefined,
   ...args: Arguments<T>
 ): string | undefined {
-  return commandLine(namespace, args);
+  return commandLine(['kubectl'], namespace, args);
+}
+
+/** Like `kubectl`, but for `flotilla logs`, which takes the same arguments and which every user has. */
+export function logsCommand<const T extends readonly (string | Flag)[]>(
+  namespace: string | undefined,
+  ...args: Arguments<T>
+): string | undefined {
+  return commandLine(['flotilla', 'logs'], namespace, args);
 }
 
 interface Named {
@@ -56,17 +64,21 @@ export function kubectlOn<const T extends readonly (string | Flag)[]>(
   command: string,
   ...args: Arguments<T>
 ): string | undefined {
-  return commandLine(metadata.namespace, [...command.split(' '), `${kind.toLowerCase()}/${metadata.name}`, ...args]);
+  return commandLine(['kubectl'], metadata.namespace, [...command.split(' '), `${kind.toLowerCase()}/${metadata.name}`, ...args]);
 }
 
 export function patchCommand(object: Named, patch: object): string | undefined {
   return kubectlOn(object, 'patch', flag('--type', Array.isArray(patch) ? 'json' : 'merge'), flag('-p', JSON.stringify(patch)));
 }
 
-function commandLine(namespace: string | undefined, args: readonly (string | Flag)[]): string | undefined {
+function commandLine(
+  program: readonly string[],
+  namespace: string | undefined,
+  args: readonly (string | Flag)[],
+): string | undefined {
   if ([namespace, ...args].some((arg) => typeof arg === 'string' && arg.startsWith('-'))) return undefined;
   const scope = namespace === undefined ? [] : ['-n', namespace];
-  const words = ['kubectl', ...scope, ...args.flatMap((arg) => (typeof arg === 'string' ? [arg] : arg.words))];
+  const words = [...program, ...scope, ...args.flatMap((arg) => (typeof arg === 'string' ? [arg] : arg.words))];
   // Suggest no command that contains control characters. Quoting does not help, because the terminal
   // interprets them before the shell does.
   return words.some((word) => /[\p{Cc}\p{Cf}]/u.test(word)) ? undefined : shellWords(...words);

@@ -9,7 +9,7 @@ import {
 } from '@flotilla/api';
 import { type Finding, finding, refInSameNamespace } from '../finding.ts';
 import { batchSecondsMin, controllerGraceSeconds, recoveredSeconds, stableRunSeconds } from '../limits.ts';
-import { count, flag, kubectl, patchCommand } from '../text.ts';
+import { count, flag, logsCommand, patchCommand } from '../text.ts';
 import { eventsOf, eventTime, isRecent, quotable, secondsSince, type View } from '../view.ts';
 import { workloadCommand, workloadScope } from '../workloads.ts';
 import { clampedLimits, composeServiceText, failedFill, healthyWithinSeconds, limitsEvidence, unsharedFile } from './compose.ts';
@@ -315,7 +315,7 @@ function blocking({ view, pod, container, status, title }: Subject): Cause | und
     cause: `${title} has not finished since ${status.state?.running?.startedAt}`,
     evidence: logEvidence(view.log(pod, container.name, false)),
     fix: 'Check what it waits for. A sidecar needs restartPolicy: Always.',
-    command: kubectl(pod.metadata.namespace, 'logs', pod.metadata.name, flag('-c', container.name)),
+    command: logsCommand(pod.metadata.namespace, pod.metadata.name, flag('-c', container.name)),
   };
 }
 

@@ -2,7 +2,7 @@ import type { ContainerStateTerminated, Pod } from '@flotilla/api';
 import type { Finding } from '../finding.ts';
 import { lastOutputSeconds } from '../limits.ts';
 import { type LastError, lastError } from '../logs/last-error.ts';
-import { flag, kubectl } from '../text.ts';
+import { flag, logsCommand } from '../text.ts';
 import { quotable, withheldEvidence } from '../view.ts';
 import { serviceVariable } from './service-variable.ts';
 import { startFix } from './start-advice.ts';
@@ -50,7 +50,7 @@ export function exitsWithError(subject: Subject, exit: ContainerStateTerminated,
       ...lines,
     ],
     fix: variable?.fix ?? exitFix(pod, exit, log, error?.isCause === true),
-    command: kubectl(pod.metadata.namespace, 'logs', pod.metadata.name, flag('-c', container.name), ...previous),
+    command: logsCommand(pod.metadata.namespace, pod.metadata.name, flag('-c', container.name), ...previous),
   };
 }
 

@@ -121,7 +121,7 @@ test('a release that has worked for a while is not blamed', () => {
   const [found] = problems([...site, release(6, 9_900), release(7, 9_000), traffic(broken)]);
   assert.match(found?.cause ?? '', /\(5xx\)$/);
   assert.match(found?.evidence[1] ?? '', /release 7 of shop, .* it worked at first/);
-  assert.equal(found?.fix.command, 'kubectl -n default logs pod/failing');
+  assert.equal(found?.fix.command, 'flotilla logs -n default failing');
 });
 
 test('errors that may be older than the figures are not said to have begun with a release', () => {

@@ -18,7 +18,7 @@ import { podsOf } from '../kinds/service.ts';
 import { endpointDelaySeconds, lastOutputSeconds, sitePodsMax } from '../limits.ts';
 import { referencedObjects } from '../pods/references.ts';
 import { isRouteRepaired } from '../repairs.ts';
-import { kubectlOn } from '../text.ts';
+import { logsCommand } from '../text.ts';
 import { conditionOf, namesOf, type View, withheldEvidence } from '../view.ts';
 import { workloadOf } from '../workloads.ts';
 import { currentErrorRun, type ErrorRun } from './error-run.ts';
@@ -132,7 +132,7 @@ function explain(view: View, { object, backends }: Site, run: ErrorRun, addresse
       wayBack === undefined
         ? "Find the error in the backend's log. Also check what the backend depends on, such as a database."
         : `Correct the error and release again. Or, if ${blame?.change.title} is the cause, go back.`,
-    command: wayBack ?? (pods[0] && kubectlOn(pods[0], 'logs')),
+    command: wayBack ?? (pods[0] && logsCommand(pods[0].metadata.namespace, pods[0].metadata.name)),
   });
 
   const behind = new Set([...services, ...workloads]);

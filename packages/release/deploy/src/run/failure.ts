@@ -16,19 +16,16 @@ export function causeLines(session: Session, error: unknown): readonly string[] 
     ...found,
     cause: redactor.message(found.cause),
     evidence: found.evidence.map((line) => redactor.message(line)),
-    fix: { ...withOwnLogsCommand(session, found.fix), text: redactor.message(found.fix.text) },
+    fix: { ...forThisCluster(session, found.fix), text: redactor.message(found.fix.text) },
   }));
   const rendered = renderReport({ summary: '', findings, skipped: [] }).filter((piece) => typeof piece === 'string');
   const lines = [`Error: ${error.message}`, '', ...rendered.slice(0, -1), ...noteLines(session, error)];
   return lines.at(-1) === '' ? lines.slice(0, -1) : lines;
 }
 
-/**
- * Replaces `kubectl logs` with `flotilla logs`, which takes the same arguments. A release does not require kubectl, and
- * kubectl may point to another cluster.
- */
-function withOwnLogsCommand(session: Session, fix: Fix): Fix {
-  const [, namespace, quotedArguments] = /^kubectl -n ([a-z0-9-]+) logs (.+)$/.exec(fix.command ?? '') ?? [];
+/** Makes a suggested `flotilla logs` select this release's cluster. */
+function forThisCluster(session: Session, fix: Fix): Fix {
+  const [, namespace, quotedArguments] = /^flotilla logs -n ([a-z0-9-]+) (.+)$/.exec(fix.command ?? '') ?? [];
   if (namespace === undefined) return fix;
   return { ...fix, command: `${session.command('logs', '-n', namespace)} ${quotedArguments}` };
 }
