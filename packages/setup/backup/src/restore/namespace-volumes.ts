@@ -171,7 +171,9 @@ function planFor(
       const sha256 = copy === undefined ? index[volume.section]?.sha256 : undefined;
       if (isDisplacedBy(existing, saved, current, sha256, savedVolume)) return 'displaced';
     }
-    reporter.warn(`claim ${metadata.name} exists and keeps its current data; delete it first to restore it`);
+    reporter.warn(
+      `claim ${metadata.name} exists and keeps its current data; to replace that with the backup's, delete the workloads that use it, run "flotilla delete pvc ${metadata.name} -n ${metadata.namespace}", and restore again`,
+    );
     return undefined;
   }
   if (volume === undefined) {

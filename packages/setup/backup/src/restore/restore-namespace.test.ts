@@ -210,11 +210,15 @@ test('an existing claim keeps its data, unless it waits for a volume that does n
     claim('new', 'Pending', ''),
     claim('binding', 'Pending', 'pv-unrelated'),
   ];
-  const { client, restore, uploads, warnings } = await setUp(t, { claims: { bound: 'a', lost: 'a', new: 'a', binding: 'a' } });
+  const { client, restore, steps, uploads, warnings } = await setUp(t, {
+    claims: { bound: 'a', lost: 'a', new: 'a', binding: 'a' },
+  });
   client.add(namespace('shop'), localVolume('another', 'a'), ...existing);
   await restore();
   assert.deepEqual([client.writes, uploads()], [[], 0]);
   assert.equal(warnings.filter((text) => text.includes('exists and keeps its current data')).length, existing.length);
+  assert.match(warnings.join(), /run "flotilla delete pvc bound -n shop", and restore again/);
+  assert.match(steps.at(-1) ?? '', /^No object of namespace shop was missing, so none was restored/);
 });
 
 test('a claim whose volume fails waits, and the next run supplies the volume', async (t) => {

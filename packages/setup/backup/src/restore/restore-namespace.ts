@@ -161,8 +161,11 @@ async function createAll(
   if (errors.length > 0)
     throw new ConfigError(`the restore is incomplete; correct these errors and run it again:\n  ${errors.join('\n  ')}`);
   const created = [...outcomes.values()].filter((outcome) => outcome === 'created').length;
+  const kept = `${outcomes.size - created} existing ones keep their content`;
   reporter.step(
-    `Restored namespace ${namespace}: ${created} objects created, ${outcomes.size - created} existing ones keep their content. Created objects have new UIDs and no old status`,
+    created === 0
+      ? `No object of namespace ${namespace} was missing, so none was restored; the ${kept}`
+      : `Restored namespace ${namespace}: ${created} objects created, ${kept}. Created objects have new UIDs and no old status`,
   );
 }
 
