@@ -70,7 +70,7 @@ async function dryRunWithoutNamespace(checks: Checks, target: Target): Promise<u
 
   // A node port or a cluster IP that is taken is invalid in any namespace, so those errors count too.
   await dryRunCreation(session, { ...target, namespace: 'default' }).catch(ignoreForbidden);
-  unchecked.push(`admission policies and warnings in the new namespace ${namespace}`);
+  unchecked.push(`whether the cluster's policies object to this release, because the namespace ${namespace} does not exist yet`);
   return undefined;
 }
 

@@ -26,7 +26,10 @@ const { after, before, test } = fileRequires(
 
 const slowMs = 400_000;
 
-/** A site that passes each row to its database. It has a variable, a mounted file, a secret and a migration. */
+/**
+ * A site that passes each row to its database. It has a variable, a mounted file, a secret and a migration.
+ * Without `restart: always`, the first release after the upgrade would restart the database once, as the release notes say.
+ */
 const project = {
   'compose.yaml': `services:
   web:
@@ -41,7 +44,7 @@ const project = {
     build: .
     command: wget -qO- http://db:8080/cgi-bin/store?migrated
     depends_on: [db]
-  db: { build: ., init: true, expose: [8080], volumes: [data:/data] }
+  db: { build: ., init: true, restart: always, expose: [8080], volumes: [data:/data] }
 volumes: { data: {} }
 secrets: { key: { file: key.txt } }
 `,

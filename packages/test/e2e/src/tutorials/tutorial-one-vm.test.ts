@@ -1,6 +1,6 @@
 // @test tier=release cluster=large timeout=60m
 // @test reads=packages/docs/setup/one-vm.md,packages/docs/setup/production.md,packages/docs/setup/cluster-file.md
-// @test reads=packages/docs/setup/install.md,packages/examples/blog
+// @test reads=packages/docs/setup/install.md,packages/docs/operate/backup.md,packages/examples/blog
 
 import assert from 'node:assert/strict';
 import { appendFileSync, cpSync, readFileSync, writeFileSync } from 'node:fs';
@@ -93,6 +93,22 @@ describe('one VM', () => {
     await cluster.inRootShell(cluster.withS3(step('backup schedule')));
     await prints(() => cluster.inRootShell(step('flotilla status')), /Last backup: \S+, complete/);
     assertShownOutput(await cluster.inRootShell(step('flotilla status')), step('Last backup'));
+  });
+
+  test("gets a volume's earlier data back, as the page on backups says", async () => {
+    const backups = (text: string) => docsBlock('packages/docs/operate/backup.md', text);
+    const withBucket = (script: string) =>
+      cluster.inRootShell(cluster.withS3(`${step('backup schedule').split('\n')[0]}\n${script}`));
+    const [id] =
+      /\b[0-9a-f]{8}\b/.exec(await withBucket(backups('backup list --repository'))) ?? assert.fail('no backup is listed');
+    await cluster.inRootShell("flotilla exec -n shop deployment/notes -- sh -c 'echo spoiled >/data/note'");
+
+    await withBucket(
+      backups('delete pvc').replace('ID', id).replace('deployment db', 'deployment notes').replace('db-data', 'data'),
+    );
+    await prints(readNote, /^kept$/m);
+    // The latest backup has the spoiled data, and a later test restores the latest.
+    await cluster.inRootShell('flotilla backup now');
   });
 
   test("is shown in the workstation's dashboard", async () => {
