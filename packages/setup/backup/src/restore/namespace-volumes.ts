@@ -35,6 +35,8 @@ export interface ExtractedBackup extends Contents {
   /** Set for a copy, which keeps the data of an earlier backup. */
   readonly copy?: string | undefined;
   readonly reporter: Reporter;
+  /** Makes a suggested command select this cluster. */
+  readonly clusterFlag?: string;
 }
 
 type Claim = Persisted<PersistentVolumeClaim>;
@@ -127,7 +129,7 @@ export async function restoreClaimedVolumes(
 
 /** @returns the volume that a claim gets, if any. A `new` one comes from its storage class. */
 function planFor(
-  { manifest, index, digest, state, reporter, copy }: ExtractedBackup,
+  { manifest, index, digest, state, reporter, copy, clusterFlag = '' }: ExtractedBackup,
   saved: Claim,
   existing: Persisted | undefined,
   present: readonly Persisted<PersistentVolume>[],
@@ -171,9 +173,12 @@ function planFor(
       const sha256 = copy === undefined ? index[volume.section]?.sha256 : undefined;
       if (isDisplacedBy(existing, saved, current, sha256, savedVolume)) return 'displaced';
     }
-    reporter.warn(
-      `claim ${metadata.name} exists and keeps its current data; to replace that with the backup's, delete the workloads that use it, run "flotilla delete pvc ${metadata.name} -n ${metadata.namespace}", and restore again`,
-    );
+    const deletion = `flotilla delete pvc ${metadata.name} -n ${metadata.namespace}${clusterFlag}`;
+    const advice =
+      volume === undefined
+        ? 'the backup has none for it'
+        : `to replace that with the backup's, delete the workloads that use it, run "${deletion}", and restore again`;
+    reporter.warn(`claim ${metadata.name} exists and keeps its current data; ${advice}`);
     return undefined;
   }
   if (volume === undefined) {

@@ -214,11 +214,18 @@ test('an existing claim keeps its data, unless it waits for a volume that does n
     claims: { bound: 'a', lost: 'a', new: 'a', binding: 'a' },
   });
   client.add(namespace('shop'), localVolume('another', 'a'), ...existing);
-  await restore();
+  await restore({ clusterFlag: ' --name other' });
   assert.deepEqual([client.writes, uploads()], [[], 0]);
   assert.equal(warnings.filter((text) => text.includes('exists and keeps its current data')).length, existing.length);
-  assert.match(warnings.join(), /run "flotilla delete pvc bound -n shop", and restore again/);
-  assert.match(steps.at(-1) ?? '', /^No object of namespace shop was missing, so none was restored/);
+  assert.match(warnings.join(), /run "flotilla delete pvc bound -n shop --name other", and restore again/);
+  assert.match(steps.at(-1) ?? '', /^No object of namespace shop was missing, so none was created/);
+});
+
+test('the deletion of an existing claim is not suggested if the backup has no data for it', async (t) => {
+  const { client, restore, warnings } = await setUp(t, { objects: [claim('db')] });
+  client.add(namespace('shop'), claim('db'));
+  await restore();
+  assert.deepEqual(warnings, ['claim db exists and keeps its current data; the backup has none for it']);
 });
 
 test('a claim whose volume fails waits, and the next run supplies the volume', async (t) => {

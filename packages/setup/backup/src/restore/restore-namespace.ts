@@ -164,7 +164,7 @@ async function createAll(
   const kept = `${outcomes.size - created} existing ones keep their content`;
   reporter.step(
     created === 0
-      ? `No object of namespace ${namespace} was missing, so none was restored; the ${kept}`
+      ? `No object of namespace ${namespace} was missing, so none was created; the ${kept}`
       : `Restored namespace ${namespace}: ${created} objects created, ${kept}. Created objects have new UIDs and no old status`,
   );
 }

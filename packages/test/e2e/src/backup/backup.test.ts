@@ -134,7 +134,10 @@ test('restores a deleted namespace with its volume, and never overwrites an exis
   assert.equal(owners, await cluster.kubectl(['get', 'deploy/app', '-o', 'jsonpath={.metadata.uid}']));
 
   await inPod('echo newer >/data/file');
-  assert.match(await backup('restore', file, '--namespace=backup'), /claim data exists.*: 0 objects created/s);
+  assert.match(
+    await backup('restore', file, '--namespace=backup'),
+    /claim data exists.*No object of namespace backup was missing/s,
+  );
   assert.equal(await inPod('cat /data/file'), 'newer\n');
 });
 
@@ -174,7 +177,10 @@ test('a copy has the data in volumes of its own, runs only what is started, and 
   const report = await backup('restore', file, '-n', 'backup', '--as', 'backup-copy');
   assert.match(report, /^ +kubectl -n backup-copy scale deployment\/app --replicas=1$/m);
   assert.equal(await inCopy('get', 'pods,jobs,secrets', '-o', 'name'), '');
-  assert.match(await backup('restore', file, '-n', 'backup', '--as', 'backup-copy'), /: 0 objects created/);
+  assert.match(
+    await backup('restore', file, '-n', 'backup', '--as', 'backup-copy'),
+    /No object of namespace backup-copy was missing/,
+  );
 
   await deploy('backup-copy');
   const script = 'cat /data/file /disk/file; echo copy | tee /data/file >/disk/file';

@@ -158,7 +158,7 @@ export class TutorialCluster {
   /** Fills in a command's placeholders for the backup repository and its credentials. */
   withS3(script: string): string {
     const { environment, repository } = this.services.s3;
-    return script.replace(/AWS_ACCESS.*…/, environment.join(' ')).replace(/s3:\S+/, repository);
+    return script.replace(/AWS_ACCESS.*…/, environment.join(' ')).replace(/s3:\S+/g, repository);
   }
 
   /** Runs a statement in the site's database. */

@@ -104,7 +104,7 @@ describe('one VM', () => {
     await cluster.inRootShell("flotilla exec -n shop deployment/notes -- sh -c 'echo spoiled >/data/note'");
 
     await withBucket(
-      backups('delete pvc').replace('ID', id).replace('deployment db', 'deployment notes').replace('db-data', 'data'),
+      backups('delete pvc').replaceAll('ID', id).replace('deployment db', 'deployment notes').replace('db-data', 'data'),
     );
     await prints(readNote, /^kept$/m);
     // The latest backup has the spoiled data, and a later test restores the latest.

@@ -148,7 +148,7 @@ test('a copy of what Helm, kubectl and an operator have made runs nothing, and i
   const saved = await shop.settledObjects();
 
   await copy('shop', 'rehearsal', saved);
-  assert.match((await copy('shop', 'rehearsal', saved)).steps, /: 0 objects created/);
+  assert.match((await copy('shop', 'rehearsal', saved)).steps, /No object of namespace rehearsal was missing/);
   const copied = await objectsOf('rehearsal');
   const isActive = (one: Persisted) => ['Pod', 'Job'].includes(one.kind) || one.apiVersion.includes('example.com');
   assert.deepEqual(copied.filter(isActive).map(titleOf), []);
