@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { nextStepsText } from './next-steps.ts';
 
-const atAddress = (address) => ({ address, endpoint: `${address}:6443`, joinEndpoint: `${address}:6443` });
+const atAddress = (address: string) => ({ address, endpoint: `${address}:6443`, joinEndpoint: `${address}:6443` });
 
 function text(fields = {}) {
   return nextStepsText({
@@ -22,7 +22,7 @@ function text(fields = {}) {
 }
 
 /** Runs the printed command on a workstation that has a kubeconfig, with an `ssh` that runs the given script. */
-function fetched(fields, ssh = 'echo "$@"') {
+function fetched(fields: object, ssh = 'echo "$@"') {
   using directory = mkdtempDisposableSync(join(tmpdir(), 'flotilla-workstation-'));
   const cwd = directory.path;
   writeFileSync(join(cwd, 'site.kubeconfig'), 'earlier');
